@@ -5,7 +5,7 @@ import io.penstock.accountservice.account.RevocationJournal;
 import io.penstock.accountservice.audit.AuditLog;
 import io.penstock.accountservice.changes.ChangeIntake;
 import io.penstock.accountservice.issue.ConnectionEvidence;
-import io.penstock.accountservice.operator.OperatorBootstrap;
+import io.penstock.accountservice.replica.KeyWatch;
 import io.penstock.accountservice.sync.Reconciler;
 import io.penstock.accountservice.sync.SystemConnections;
 import io.quarkus.narayana.jta.QuarkusTransaction;
@@ -13,6 +13,7 @@ import io.quarkus.runtime.StartupEvent;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import java.util.Optional;
+import org.eclipse.microprofile.health.Readiness;
 import org.jboss.logging.Logger;
 
 /** What happens at start, in this order: keys and files, what a restored database forgot, the nodes, the rounds. */
@@ -20,7 +21,7 @@ import org.jboss.logging.Logger;
 class ServiceStart {
     private static final Logger LOG = Logger.getLogger(ServiceStart.class);
 
-    private final OperatorBootstrap bootstrap;
+    private final KeyWatch keys;
     private final RevocationJournal revocations;
     private final AuditLog audit;
     private final SystemConnections system;
@@ -29,14 +30,14 @@ class ServiceStart {
     private final ChangeIntake changes;
 
     ServiceStart(
-            OperatorBootstrap bootstrap,
+            @Readiness KeyWatch keys,
             RevocationJournal revocations,
             AuditLog audit,
             SystemConnections system,
             Reconciler reconciler,
             ConnectionEvidence evidence,
             ChangeIntake changes) {
-        this.bootstrap = bootstrap;
+        this.keys = keys;
         this.revocations = revocations;
         this.audit = audit;
         this.system = system;
@@ -46,7 +47,10 @@ class ServiceStart {
     }
 
     void start(@Observes StartupEvent event) {
-        bootstrap.run();
+        keys.start(this::serve);
+    }
+
+    private void serve() {
         int _ = revocations.reconcile();
         evidence.start();
         changes.start();

@@ -168,6 +168,22 @@ class CustodySecurityTest {
     }
 
     @Test
+    void anOlderEntryOfOneReplicasJournalDoesNotUndoALaterRevocation() throws Exception {
+        createAccount();
+        String revocations = "/accounts/" + account + "/revocations";
+        controlPlane.post(revocations, Map.of("user_public_key", "*"));
+        controlPlane.delete(revocations + "/*");
+        controlPlane.post(revocations, Map.of("user_public_key", "*"));
+        withoutTriggers("delete from account_service.revocation_event where kind = 'LIFTED' and account_id = '"
+                + account + "'");
+
+        assertThat(journal.reconcile()).isZero();
+
+        assertThat(controlPlane.get("/accounts/" + account).body().path("revocations"))
+                .hasSize(1);
+    }
+
+    @Test
     void aDestroyedKeyIsNotTrustedAgainByAnOlderDatabase() throws Exception {
         createAccount();
         controlPlane.post(group("worker") + "/actions/rotate", Map.of("keep_previous_seconds", 0));

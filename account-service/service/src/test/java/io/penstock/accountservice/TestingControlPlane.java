@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.IntSupplier;
 import org.eclipse.microprofile.config.ConfigProvider;
 
 /** Talks to the service as the control plane does, and keeps every answer for the search for leaked seeds. */
@@ -31,11 +32,23 @@ final class TestingControlPlane {
 
     private final HttpClient http = HttpClient.newHttpClient();
     private final ObjectMapper json = new ObjectMapper();
+    private final String issuer;
     private final byte[] secret;
+    private final IntSupplier port;
     private final List<String> answers = new ArrayList<>();
 
     TestingControlPlane(byte[] secret) {
+        this("control-plane", secret);
+    }
+
+    TestingControlPlane(String issuer, byte[] secret) {
+        this(issuer, secret, () -> ConfigProvider.getConfig().getValue("quarkus.http.test-port", Integer.class));
+    }
+
+    TestingControlPlane(String issuer, byte[] secret, IntSupplier port) {
+        this.issuer = issuer;
         this.secret = secret;
+        this.port = port;
     }
 
     /** An answer. */
@@ -69,8 +82,8 @@ final class TestingControlPlane {
 
     /** Sends with any statement, or none. */
     Answer send(String method, String path, byte[] body, String statement) {
-        int port = ConfigProvider.getConfig().getValue("quarkus.http.test-port", Integer.class);
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + BASE + path))
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + port.getAsInt() + BASE + path))
                 .method(
                         method,
                         body.length == 0
@@ -125,7 +138,7 @@ final class TestingControlPlane {
     Map<String, Object> claims(String method, String path, byte[] body) {
         long now = Instant.now().getEpochSecond();
         Map<String, Object> claims = new LinkedHashMap<>();
-        claims.put("iss", "control-plane");
+        claims.put("iss", issuer);
         claims.put("sub", "user_1");
         claims.put("act", "test");
         claims.put("htm", method);

@@ -24,10 +24,17 @@ public final class TestingEnvironment implements QuarkusTestResourceLifecycleMan
     private static byte[] statementSecret;
     private static byte[] billingSecret;
 
+    private static byte[] operatorSecret;
+
     private EmbeddedPostgres postgres;
 
     static byte[] billingSecret() {
         return billingSecret.clone();
+    }
+
+    /** The operator's secret is configured as the alternate value. */
+    static byte[] operatorSecret() {
+        return operatorSecret.clone();
     }
 
     static Path bootstrapDir() {
@@ -63,6 +70,8 @@ public final class TestingEnvironment implements QuarkusTestResourceLifecycleMan
             new SecureRandom().nextBytes(statementSecret);
             billingSecret = new byte[32];
             new SecureRandom().nextBytes(billingSecret);
+            operatorSecret = new byte[32];
+            new SecureRandom().nextBytes(operatorSecret);
             postgres = EmbeddedPostgres.builder()
                     .setPGStartupWait(Duration.ofMinutes(2))
                     .setServerConfig("shared_buffers", "16MB")
@@ -77,6 +86,10 @@ public final class TestingEnvironment implements QuarkusTestResourceLifecycleMan
         config.put("quarkus.datasource.password", "postgres");
         config.put("penstock.statement.secret", Base64.getEncoder().encodeToString(statementSecret));
         config.put("penstock.statement.billing-secret", Base64.getEncoder().encodeToString(billingSecret));
+        config.put("penstock.statement.operator-secret", Base64.getEncoder().encodeToString(new byte[32]));
+        config.put(
+                "penstock.statement.operator-secret-alternate",
+                Base64.getEncoder().encodeToString(operatorSecret));
         config.put("penstock.keystore.dir", keystoreDir().toString());
         config.put("penstock.keystore.kek-file", kekFile().toString());
         config.put("penstock.bootstrap.dir", bootstrapDir().toString());

@@ -6,6 +6,7 @@ import io.penstock.accountservice.problem.ProblemException;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.AccountState;
 import io.penstock.accountservice.store.Accounts;
+import io.penstock.accountservice.store.Locks;
 import io.penstock.accountservice.store.SyncState;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.KeyType;
@@ -13,7 +14,6 @@ import io.penstock.claims.NKeyPair;
 import io.penstock.statement.Statement;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.util.Map;
@@ -26,7 +26,7 @@ public class AccountService {
     private final ClaimsBuilder claims;
     private final Specs specs;
     private final AuditLog audit;
-    private final EntityManager entities;
+    private final Locks locks;
     private final Clock clock;
     private final SecureRandom random = new SecureRandom();
 
@@ -36,14 +36,14 @@ public class AccountService {
             ClaimsBuilder claims,
             Specs specs,
             AuditLog audit,
-            EntityManager entities,
+            Locks locks,
             Clock clock) {
         this.accounts = accounts;
         this.groups = groups;
         this.claims = claims;
         this.specs = specs;
         this.audit = audit;
-        this.entities = entities;
+        this.locks = locks;
         this.clock = clock;
     }
 
@@ -60,15 +60,14 @@ public class AccountService {
         check(accountId, spec);
         return QuarkusTransaction.requiringNew().call(() -> {
             // Two first requests for one id must not both create it.
-            entities.createNativeQuery("select pg_advisory_xact_lock(hashtextextended(:key, 7))")
-                    .setParameter("key", "create|" + accountId)
-                    .getSingleResult();
+            locks.exclusive("create|" + accountId);
             AccountEntity account = accounts.lock(accountId).orElse(null);
             return account == null ? create(statement, accountId, spec) : change(statement, account, spec);
         });
     }
 
     private Put create(Statement statement, String accountId, AccountSpec spec) {
+        locks.shared(Locks.WRAPPING_KEY);
         AccountEntity account = new AccountEntity();
         account.accountId = accountId;
         account.publicKey = newIdentity();

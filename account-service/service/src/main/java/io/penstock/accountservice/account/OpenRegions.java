@@ -3,9 +3,8 @@ package io.penstock.accountservice.account;
 import io.penstock.accountservice.config.RegionSettings;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.Accounts;
+import io.penstock.accountservice.store.StoredTokens;
 import io.penstock.claims.AccountClaims;
-import io.penstock.claims.InvalidTokenException;
-import io.penstock.claims.JwtDecoder;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
@@ -48,7 +47,7 @@ public class OpenRegions {
         return regions.several()
                 && QuarkusTransaction.requiringNew().call(() -> {
                     AccountEntity account = accounts.lock(accountId).orElseThrow();
-                    if (account.jwt == null || !lacksRegion(signed(account))) {
+                    if (account.jwt == null || !lacksRegion(StoredTokens.account(account.jwt, accountId))) {
                         return false;
                     }
                     account.revision++;
@@ -58,14 +57,6 @@ public class OpenRegions {
 
     private boolean lacksRegion(AccountClaims claims) {
         return regions.several() && named(claims.tags()).isEmpty();
-    }
-
-    private static AccountClaims signed(AccountEntity account) {
-        try {
-            return JwtDecoder.decodeAccount(account.jwt);
-        } catch (InvalidTokenException e) {
-            throw new IllegalStateException("the stored token of account " + account.accountId + " is damaged", e);
-        }
     }
 
     private static List<String> named(List<String> tags) {

@@ -1,10 +1,13 @@
 package io.penstock.accountservice.account;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.accountservice.config.ServiceConfig;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.Accounts;
+import io.penstock.accountservice.store.Locks;
 import io.penstock.accountservice.store.RevocationEvent;
 import io.penstock.accountservice.store.Revocations;
 import io.quarkus.narayana.jta.QuarkusTransaction;
@@ -15,34 +18,48 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
 /**
  * A second copy of the revocation log, outside the database: one JSON object a line, forced to disk.
  *
  * <p>A database restored from an older backup has forgotten the latest revocations. At start they are taken from here, so that
- * a restore does not let revoked users back in.
+ * a restore does not let revoked users back in. With the keys in the database there is a file only if one is configured.
+ * Each replica then needs a file of its own.
  */
 @ApplicationScoped
 public class RevocationJournal {
     private static final Logger LOG = Logger.getLogger(RevocationJournal.class);
 
-    private final Path file;
-    private final LineLog log;
+    /** The name of the file in a key folder. */
+    public static final String FILE_NAME = "revocations.log";
+
+    /** The file that is merged at start. It may be that of an imported key folder, which is not written. */
+    private final Optional<Path> file;
+
+    private final Optional<LineLog> log;
     private final Accounts accounts;
     private final Revocations revocations;
+    private final Locks locks;
     private final ObjectMapper json;
 
-    RevocationJournal(ServiceConfig config, Accounts accounts, Revocations revocations, ObjectMapper json) {
-        this.file = config.keystore()
-                .revocationJournal()
-                .orElse(config.keystore().dir().resolve("revocations.log"));
-        this.log = new LineLog(file, (path, channel) -> channel.force(true));
+    RevocationJournal(
+            ServiceConfig config, Accounts accounts, Revocations revocations, Locks locks, ObjectMapper json) {
+        ServiceConfig.Keystore keystore = config.keystore();
+        this.file = keystore.revocationJournal().or(() -> keystore.dir().map(dir -> dir.resolve(FILE_NAME)));
+        boolean written =
+                keystore.revocationJournal().isPresent() || keystore.store() == ServiceConfig.Keystore.Store.FOLDER;
+        this.log = file.filter(_ -> written).map(one -> new LineLog(one, (path, channel) -> channel.force(true)));
         this.accounts = accounts;
         this.revocations = revocations;
+        this.locks = locks;
         this.json = json;
     }
 
@@ -87,16 +104,25 @@ public class RevocationJournal {
 
     /** Makes both copies equal; returns how many entries the database had lost. Runs at start. */
     public int reconcile() {
-        List<Entry> here = read();
+        if (file.isEmpty()) {
+            return 0;
+        }
+        List<Entry> here = read(file.get());
         int restored = QuarkusTransaction.requiringNew().call(() -> {
-            Set<Entry> there = new HashSet<>();
-            revocations.listAll().forEach(event -> there.add(Entry.of(event)));
-            List<Entry> lost =
-                    here.stream().filter(entry -> !there.contains(entry)).toList();
-            lost.forEach(this::restore);
+            locks.exclusive("revocation-journal");
+            Set<Entry> there = new LinkedHashSet<>(stored());
+            List<Entry> lost = here.stream()
+                    .filter(entry -> !there.contains(entry))
+                    .distinct()
+                    .sorted(Comparator.comparing(Entry::createdAt))
+                    .toList();
+            int count = 0;
+            for (Entry entry : lost) {
+                count += restore(entry) ? 1 : 0;
+            }
             there.removeAll(new HashSet<>(here));
             write(new ArrayList<>(there));
-            return lost.size();
+            return count;
         });
         if (restored > 0) {
             LOG.warnf("the database had lost %d revocations, as after a restore; they are in force again", restored);
@@ -104,17 +130,44 @@ public class RevocationJournal {
         return restored;
     }
 
-    private void restore(Entry entry) {
+    /** The whole log in the form of the file; call in a transaction. */
+    public byte[] export() {
+        return lines(stored()).stream()
+                .map(line -> line + "\n")
+                .collect(Collectors.joining())
+                .getBytes(UTF_8);
+    }
+
+    private List<Entry> stored() {
+        return revocations.list("order by id").stream().map(Entry::of).toList();
+    }
+
+    private boolean restore(Entry entry) {
         AccountEntity account = accounts.lock(entry.accountId()).orElse(null);
         if (account == null) {
-            LOG.warnf("a revocation in %s is of account %s, which the database does not know", file, entry.accountId());
-            return;
+            LOG.warnf(
+                    "a revocation in the journal is of account %s, which the database does not know",
+                    entry.accountId());
+            return false;
+        }
+        if (revocations
+                .latest(entry.accountId(), entry.userPublicKey())
+                .filter(latest -> supersedes(latest, entry))
+                .isPresent()) {
+            return false;
         }
         revocations.persist(entry.toEvent());
         account.revision++;
+        return true;
     }
 
-    private List<Entry> read() {
+    /** Another replica's journal may have restored a later entry first. An older one counts only if it voids more tokens. */
+    private static boolean supersedes(RevocationEvent latest, Entry entry) {
+        boolean voidsMore = entry.kind() == RevocationEvent.Kind.REVOKED && entry.revokedAt() > latest.revokedAt;
+        return latest.createdAt.isAfter(entry.createdAt()) && !voidsMore;
+    }
+
+    private List<Entry> read(Path file) {
         if (!Files.exists(file)) {
             return List.of();
         }
@@ -137,20 +190,22 @@ public class RevocationJournal {
         try {
             return line.isBlank() ? null : json.readValue(line, Entry.class);
         } catch (JsonProcessingException e) {
-            LOG.warnf("skipped a damaged line of %s", file);
+            LOG.warnf("skipped a damaged line of %s", file.orElseThrow());
             return null;
         }
     }
 
     private void write(List<Entry> entries) {
         try {
-            List<String> lines = new ArrayList<>();
-            for (Entry entry : entries) {
-                lines.add(json.writeValueAsString(entry));
+            if (log.isPresent()) {
+                log.get().append(lines(entries));
             }
-            log.append(lines);
         } catch (IOException e) {
-            throw new UncheckedIOException("the revocation journal " + file + " cannot be written", e);
+            throw new UncheckedIOException("the revocation journal " + file.orElseThrow() + " cannot be written", e);
         }
+    }
+
+    private List<String> lines(List<Entry> entries) {
+        return entries.stream().map(entry -> json.valueToTree(entry).toString()).toList();
     }
 }

@@ -120,7 +120,8 @@ public class RevocationService {
         return !pruned.isEmpty();
     }
 
-    private RevocationEvent append(
+    /** Call it with the account locked, and give the result to the journal after the commit. */
+    RevocationEvent append(
             Statement statement,
             AccountEntity account,
             String userPublicKey,

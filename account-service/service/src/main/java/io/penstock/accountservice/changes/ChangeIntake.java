@@ -1,8 +1,9 @@
 package io.penstock.accountservice.changes;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import jakarta.annotation.PreDestroy;
+import io.quarkus.runtime.ShutdownEvent;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
@@ -110,8 +111,9 @@ public class ChangeIntake {
         }
     }
 
-    @PreDestroy
-    void stop() {
-        writer.shutdownNow();
+    /** Writes what is waiting, since no other replica has these events. */
+    void stop(@Observes ShutdownEvent event) {
+        writer.close();
+        flush();
     }
 }

@@ -2,6 +2,7 @@ package io.penstock.accountservice.config;
 
 import io.smallrye.config.ConfigMapping;
 import io.smallrye.config.WithDefault;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -30,13 +31,23 @@ public interface ServiceConfig {
 
     Issue issue();
 
-    /** Signed statements of the control plane and of billing. */
+    /** Signed statements of the control plane, of billing and of the operator. */
     interface Statement {
         /** Base64 of the 32-byte secret shared with the control plane. */
         String secret();
 
         /** Base64 of the 32-byte secret shared with billing; without it billing gets no credential. */
         Optional<String> billingSecret();
+
+        /** Base64 of the 32-byte secret of `penstock-admin`; without it the operator's routes are closed. */
+        Optional<String> operatorSecret();
+
+        /** A second accepted value, for the time of a rotation. */
+        Optional<String> secretAlternate();
+
+        Optional<String> billingSecretAlternate();
+
+        Optional<String> operatorSecretAlternate();
 
         /** The longest a statement may be valid. */
         @WithDefault("60s")
@@ -47,26 +58,66 @@ public interface ServiceConfig {
         Duration clockSkew();
     }
 
-    /** The local key store. */
+    /** Where the wrapped keys lie, and who holds the key that wraps them. */
     interface Keystore {
-        /** Folder of the wrapped keys. */
-        Path dir();
+        enum Store {
+            FOLDER,
+            DATABASE
+        }
 
-        /** File with base64 of the 32-byte key that wraps all others; mode 0600. */
-        Path kekFile();
+        enum Wrapping {
+            FILE,
+            TRANSIT
+        }
 
-        /** Whether a missing file is made, which happens only while the key store is empty. */
+        @WithDefault("folder")
+        Store store();
+
+        /** Folder of the wrapped keys. With the database as the store, it is imported once. */
+        Optional<Path> dir();
+
+        /** Which key wraps a new store, and to which a rotation moves an existing one. */
+        @WithDefault("file")
+        Wrapping wrapping();
+
+        /** File with one 32-byte key a line, in base64, the newest first. */
+        Optional<Path> kekFile();
+
+        /** Whether a missing file is made, which happens only while there are no keys and no operator. */
         @WithDefault("true")
         boolean createKek();
 
-        /** Second copy of the revocation log; `revocations.log` in the key store unless said otherwise. */
+        /** Second copy of the revocation log; with a folder as the store, `revocations.log` in it by default. */
         Optional<Path> revocationJournal();
+
+        Transit transit();
+    }
+
+    /** The transit engine of Vault or OpenBao. */
+    interface Transit {
+        Optional<URI> url();
+
+        @WithDefault("transit")
+        String mount();
+
+        @WithDefault("penstock")
+        String key();
+
+        Optional<String> token();
+
+        /** Read at every call, so an agent may replace it. */
+        Optional<Path> tokenFile();
+
+        Optional<String> namespace();
+
+        /** The authority of Vault's certificate, if it is not that of the other services. */
+        Optional<Path> caFile();
     }
 
     /** Public files for the nodes. */
     interface Bootstrap {
-        /** Folder of `operator.jwt`, `system-account.jwt` and `operator.conf`. */
-        Path dir();
+        /** Folder of `operator.jwt`, `system-account.jwt` and `operator.conf`; none are written without it. */
+        Optional<Path> dir();
 
         /** Name in the operator's token, used at the first start only. */
         @WithDefault("penstock")

@@ -4,18 +4,31 @@ import io.penstock.accountservice.config.ServiceConfig;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
-import java.security.SecureRandom;
+import java.net.http.HttpClient;
 import java.time.Clock;
+import javax.sql.DataSource;
 
 /** Chooses the key store and the sources of time and randomness. */
 @ApplicationScoped
 class CustodyProducer {
     @Produces
+    @Singleton
+    Custody custody(ServiceConfig config, DataSource database) {
+        return new Custody(
+                config.keystore(),
+                new DatabaseStore(database),
+                () -> HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .connectTimeout(TransitClient.TIMEOUT)
+                        // A standby node of Vault may redirect to the active one.
+                        .followRedirects(HttpClient.Redirect.NORMAL)
+                        .build());
+    }
+
+    @Produces
     @ApplicationScoped
-    KeyVault vault(ServiceConfig config) {
-        ServiceConfig.Keystore keystore = config.keystore();
-        return LocalEncryptedKeyVault.open(
-                keystore.dir(), keystore.kekFile(), keystore.createKek(), new SecureRandom());
+    KeyVault vault(Custody custody) {
+        return custody.vault();
     }
 
     @Produces

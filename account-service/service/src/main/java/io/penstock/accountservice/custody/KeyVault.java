@@ -2,10 +2,11 @@ package io.penstock.accountservice.custody;
 
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeySigner;
+import java.util.List;
 
 /**
- * Keeps private keys. Seeds never leave an implementation: callers get public keys and signatures. A local file store
- * implements it here; a key management service can in its place.
+ * Keeps private keys. Seeds never leave an implementation: callers get public keys and signatures. It is thread-safe, and
+ * keeps nothing in memory that another replica could change.
  */
 public interface KeyVault {
     /** Makes a key at this place and returns its public key. Fails with {@link VaultException} when one is there. */
@@ -13,6 +14,14 @@ public interface KeyVault {
 
     /** Whether there is a key at this place. */
     boolean contains(KeyRef ref);
+
+    /** The versions that a group has, in ascending order. */
+    List<Integer> versions(String owner, String group);
+
+    /** The public key at this place, of a new key if there is none. */
+    default String ensure(KeyRef ref, KeyType type) {
+        return contains(ref) ? publicKey(ref) : generate(ref, type);
+    }
 
     /** Public key at this place, read from the key itself. */
     String publicKey(KeyRef ref);

@@ -19,6 +19,12 @@ import java.util.Set;
  * <p>A change whose folder cannot be synced is undone. Otherwise a retry would find it done and take it for durable.
  */
 final class PrivateFiles {
+    /** The suffix of a file that is still being written. */
+    static final String UNFINISHED = ".new";
+
+    /** Kubernetes mounts a secret so: root owns it, and the process reads it through its group. */
+    private static final Set<PosixFilePermission> MOUNTED_SECRET = PosixFilePermissions.fromString("rw-r-----");
+
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
     private static final Set<PosixFilePermission> OWNER_FOLDER = PosixFilePermissions.fromString("rwx------");
 
@@ -58,8 +64,23 @@ final class PrivateFiles {
         syncOrUndo(file, sync, () -> Files.delete(file));
     }
 
-    private static void put(Path file, byte[] content) throws IOException {
-        Path temporary = file.resolveSibling(file.getFileName() + ".new");
+    /** Gives an existing file another content; after a crash it has the old or the new one. */
+    static void replace(Path file, byte[] content) throws IOException {
+        byte[] old;
+        try {
+            old = Files.readAllBytes(file);
+        } catch (NoSuchFileException e) {
+            return;
+        }
+        Files.move(writeBeside(file, content), file, StandardCopyOption.ATOMIC_MOVE);
+        syncOrUndo(
+                file,
+                PrivateFiles::syncFolder,
+                () -> Files.move(writeBeside(file, old), file, StandardCopyOption.ATOMIC_MOVE));
+    }
+
+    private static Path writeBeside(Path file, byte[] content) throws IOException {
+        Path temporary = file.resolveSibling(file.getFileName() + UNFINISHED);
         Files.deleteIfExists(temporary);
         try (FileChannel channel = FileChannel.open(
                 temporary,
@@ -71,6 +92,11 @@ final class PrivateFiles {
             }
             channel.force(true);
         }
+        return temporary;
+    }
+
+    private static void put(Path file, byte[] content) throws IOException {
+        Path temporary = writeBeside(file, content);
         if (Files.exists(file)) {
             Files.delete(temporary);
             throw new IOException(file + " exists already");
@@ -110,7 +136,8 @@ final class PrivateFiles {
     /** Refuses a file that others may read. */
     static void requireOwnerOnly(Path file) throws IOException {
         Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(file);
-        if (!OWNER_ONLY.containsAll(permissions)) {
+        boolean ofRoot = Files.getAttribute(file, "unix:uid").equals(0);
+        if (!(ofRoot ? MOUNTED_SECRET : OWNER_ONLY).containsAll(permissions)) {
             throw new IOException(file + " may be read by others (" + PosixFilePermissions.toString(permissions)
                     + "): set its mode to 0600");
         }

@@ -1,7 +1,7 @@
 package io.penstock.accountservice.custody;
 
 /** The key store cannot do what was asked. Messages name places, never contents. */
-public final class VaultException extends RuntimeException {
+public sealed class VaultException extends RuntimeException permits VaultAwayException {
     private static final long serialVersionUID = 1L;
 
     public VaultException(String message) {

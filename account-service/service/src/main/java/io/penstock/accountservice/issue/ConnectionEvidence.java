@@ -7,13 +7,15 @@ import io.penstock.claims.Claims;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
 import io.quarkus.narayana.jta.QuarkusTransaction;
-import jakarta.annotation.PreDestroy;
+import io.quarkus.runtime.ShutdownEvent;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
 import jakarta.persistence.EntityManager;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -109,6 +111,8 @@ public class ConnectionEvidence {
         if (batch.isEmpty()) {
             return;
         }
+        // Replicas that lock the same rows in the same order do not deadlock.
+        batch.sort(Comparator.comparing(Seen::userPublicKey).thenComparing(seen -> String.valueOf(seen.jti())));
         try {
             QuarkusTransaction.requiringNew().run(() -> batch.forEach(this::write));
         } catch (RuntimeException e) {
@@ -141,8 +145,9 @@ public class ConnectionEvidence {
         int _ = update.executeUpdate();
     }
 
-    @PreDestroy
-    void stop() {
-        writer.shutdownNow();
+    /** Writes what is waiting, since no other replica has these events. */
+    void stop(@Observes ShutdownEvent event) {
+        writer.close();
+        flush();
     }
 }

@@ -1,44 +1,79 @@
 package io.penstock.accountservice.issue;
 
 import io.penstock.accountservice.config.ServiceConfig;
+import io.penstock.accountservice.custody.KeyRef;
 import io.penstock.accountservice.problem.ProblemException;
+import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
-import java.time.Clock;
-import java.util.concurrent.ConcurrentHashMap;
+import jakarta.persistence.EntityManager;
 
-/** How fast tokens are issued, over all and for one account, and the switch that stops everything. */
+/**
+ * How fast all replicas together issue tokens, over all and for one account, and the switch that stops everything. Each
+ * limit is a token bucket in the database that fills evenly and holds a minute's worth.
+ */
 @ApplicationScoped
-class IssueLimits {
-    /** Above this many accounts, full buckets are dropped. */
-    private static final int MAX_BUCKETS = 10_000;
+public class IssueLimits {
+    private static final long SECOND_MICROS = 1_000_000;
+    private static final long MINUTE_MICROS = 60 * SECOND_MICROS;
+    private static final String NOW = "cast(extract(epoch from statement_timestamp()) * 1000000 as bigint)";
+
+    /** No account has this id. */
+    private static final String ALL = "*";
 
     private final ServiceConfig.Issue config;
-    private final Clock clock;
-    private final TokenBucket all;
-    private final ConcurrentHashMap<String, TokenBucket> accounts = new ConcurrentHashMap<>();
+    private final EntityManager entities;
 
-    IssueLimits(ServiceConfig config, Clock clock) {
+    IssueLimits(ServiceConfig config, EntityManager entities) {
         this.config = config.issue();
-        this.clock = clock;
-        this.all = new TokenBucket(this.config.perMinute(), clock.millis());
+        this.entities = entities;
     }
 
-    /** A problem when issuing is off or too fast. */
+    /** A problem when issuing is off or too fast. Call it outside any transaction. */
     void check(String accountId) {
+        requireEnabled();
+        if (!KeyRef.isId(accountId)) {
+            throw ProblemException.notFound("there is no account " + accountId);
+        }
+        QuarkusTransaction.requiringNew().run(() -> {
+            // All issuing queues on one row, so the commit must not wait for the disk.
+            entities.createNativeQuery("set local synchronous_commit = off").executeUpdate();
+            take(accountId, config.perAccountPerMinute());
+            take(ALL, config.perMinute());
+        });
+    }
+
+    /** A problem when issuing is off. */
+    void requireEnabled() {
         if (!config.enabled()) {
             throw ProblemException.unavailable("issuing_disabled", "issuing is switched off (penstock.issue.enabled)");
         }
-        long now = clock.millis();
-        if (accounts.size() > MAX_BUCKETS) {
-            accounts.values().removeIf(bucket -> bucket.isFull(now));
+    }
+
+    /** A refusal rolls the transaction back, so it costs no token. */
+    private void take(String bucket, int perMinute) {
+        long fullIn = perMinute < 1
+                ? 2 * MINUTE_MICROS
+                : ((Number) entities.createNativeQuery("""
+                        insert into {h-schema}issue_bucket as b values (?1, %1$s + ?2)
+                        on conflict (name) do update set full_at = greatest(b.full_at, %1$s) + ?2
+                        returning full_at - %1$s
+                        """.formatted(NOW))
+                                .setParameter(1, bucket)
+                                .setParameter(2, MINUTE_MICROS / perMinute)
+                                .getSingleResult())
+                        .longValue();
+        if (fullIn > MINUTE_MICROS) {
+            throw ProblemException.rateLimited(
+                    "too many tokens are being issued", Math.ceilDiv(fullIn - MINUTE_MICROS, SECOND_MICROS));
         }
-        long wait = accounts.computeIfAbsent(accountId, id -> new TokenBucket(config.perAccountPerMinute(), now))
-                .take(now);
-        if (wait == 0) {
-            wait = all.take(now);
-        }
-        if (wait > 0) {
-            throw ProblemException.rateLimited("too many tokens are being issued", wait);
-        }
+    }
+
+    /** Removes the buckets that are full, since a new one would be the same. */
+    public void removeFull() {
+        QuarkusTransaction.requiringNew()
+                .run(() -> entities.createNativeQuery("""
+                delete from {h-schema}issue_bucket where name in
+                  (select name from {h-schema}issue_bucket where full_at < %s for update skip locked)
+                """.formatted(NOW)).executeUpdate());
     }
 }

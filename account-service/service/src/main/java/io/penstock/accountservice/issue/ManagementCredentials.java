@@ -24,6 +24,9 @@ import java.util.Map;
 public class ManagementCredentials {
     private static final long LONGEST_SECONDS = 600;
 
+    /** The snapshot of a large stream takes long. */
+    private static final long LONGEST_FOR_OPERATOR_SECONDS = 86_400;
+
     private final Accounts accounts;
     private final Groups groups;
     private final UserSigner signer;
@@ -43,25 +46,41 @@ public class ManagementCredentials {
     }
 
     /** What is asked for. */
-    public record Request(Long ttlSeconds, String purpose) {}
+    public record Request(Long ttlSeconds, String purpose) {
+        static void check(Request request, long longestSeconds) {
+            if (request == null
+                    || request.ttlSeconds() == null
+                    || request.ttlSeconds() < 1
+                    || request.ttlSeconds() > longestSeconds) {
+                throw ProblemException.invalid("ttl_seconds must be 1 to " + longestSeconds);
+            }
+            if (request.purpose() == null
+                    || request.purpose().isBlank()
+                    || request.purpose().length() > 256) {
+                throw ProblemException.invalid("purpose must have 1 to 256 characters");
+            }
+        }
+    }
 
     /** A user of the account's JetStream API. */
     public record Credential(String jwt, SecretText seed, Instant expiresAt) {}
 
-    /** Makes one. */
+    /** Makes one for the control plane. */
     public Credential issue(Statement statement, String accountId, Request request) {
-        if (request == null
-                || request.ttlSeconds() == null
-                || request.ttlSeconds() < 1
-                || request.ttlSeconds() > LONGEST_SECONDS) {
-            throw ProblemException.invalid("ttl_seconds must be 1 to " + LONGEST_SECONDS);
-        }
-        if (request.purpose() == null
-                || request.purpose().isBlank()
-                || request.purpose().length() > 256) {
-            throw ProblemException.invalid("purpose must have 1 to 256 characters");
-        }
+        Request.check(request, LONGEST_SECONDS);
         limits.check(accountId);
+        return issue(statement, accountId, request, "penstock-control-plane");
+    }
+
+    /** Makes one with which the operator backs up or restores the account's streams. */
+    public Credential issueToOperator(Statement statement, String accountId, Request request) {
+        Request.check(request, LONGEST_FOR_OPERATOR_SECONDS);
+        // A backup needs one for every account, and must not use up the tenants' rate.
+        limits.requireEnabled();
+        return issue(statement, accountId, request, "penstock-admin");
+    }
+
+    private Credential issue(Statement statement, String accountId, Request request, String name) {
         try (NKeyPair pair = NKeyPair.generate(KeyType.USER, random)) {
             long now = clock.instant().getEpochSecond();
             long expiresAt = now + request.ttlSeconds();
@@ -70,8 +89,8 @@ public class ManagementCredentials {
                 GroupEntity group = groups.ofAccount(accountId, ManagementGroup.ID)
                         .orElseThrow(
                                 () -> new IllegalStateException("account " + accountId + " has no management key"));
-                UserSigner.Signed signed = signer.sign(
-                        account, group, pair.publicKey(), "penstock-control-plane", List.of(), now, expiresAt);
+                UserSigner.Signed signed =
+                        signer.sign(account, group, pair.publicKey(), name, List.of(), now, expiresAt);
                 audit.append(
                         statement,
                         "management_credential.issued",

@@ -7,31 +7,43 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Map;
+import java.util.UUID;
 
 /** The public files a node starts from. The folder and kind of its resolver are the node's own to configure. */
-final class BootstrapFiles {
+public final class BootstrapFiles {
     private BootstrapFiles() {}
+
+    /** The contents by file name. */
+    public static Map<String, String> of(OperatorEntity operator) {
+        return Map.of(
+                "operator.jwt",
+                operator.jwt + "\n",
+                "system-account.jwt",
+                operator.systemAccountJwt + "\n",
+                "operator.conf",
+                """
+                operator: %s
+                system_account: %s
+                resolver_preload: {
+                  %s: %s
+                }
+                """.formatted(
+                                operator.jwt,
+                                operator.systemAccountPublicKey,
+                                operator.systemAccountPublicKey,
+                                operator.systemAccountJwt),
+                // A file of its own, since nats-server does not know the block.
+                "metering.conf",
+                "metering { account: \"%s\" }\n".formatted(operator.meteringAccountPublicKey));
+    }
 
     static void write(Path dir, OperatorEntity operator) {
         try {
             Files.createDirectories(dir);
-            replace(dir.resolve("operator.jwt"), operator.jwt + "\n");
-            replace(dir.resolve("system-account.jwt"), operator.systemAccountJwt + "\n");
-            replace(dir.resolve("operator.conf"), """
-                    operator: %s
-                    system_account: %s
-                    resolver_preload: {
-                      %s: %s
-                    }
-                    """.formatted(
-                            operator.jwt,
-                            operator.systemAccountPublicKey,
-                            operator.systemAccountPublicKey,
-                            operator.systemAccountJwt));
-            // A file of its own, since nats-server does not know the block.
-            replace(dir.resolve("metering.conf"), """
-                    metering { account: "%s" }
-                    """.formatted(operator.meteringAccountPublicKey));
+            for (Map.Entry<String, String> file : of(operator).entrySet()) {
+                replace(dir.resolve(file.getKey()), file.getValue());
+            }
         } catch (IOException e) {
             throw new UncheckedIOException("the nodes' files cannot be written to " + dir, e);
         }
@@ -41,8 +53,13 @@ final class BootstrapFiles {
         if (Files.exists(file) && Files.readString(file).equals(content)) {
             return;
         }
-        Path temporary = file.resolveSibling(file.getFileName() + ".new");
-        Files.writeString(temporary, content, StandardCharsets.US_ASCII);
-        Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        // Replicas may share the folder.
+        Path temporary = file.resolveSibling(file.getFileName() + "." + UUID.randomUUID());
+        try {
+            Files.writeString(temporary, content, StandardCharsets.US_ASCII);
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(temporary);
+        }
     }
 }

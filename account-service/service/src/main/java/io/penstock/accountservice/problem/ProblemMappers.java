@@ -1,6 +1,7 @@
 package io.penstock.accountservice.problem;
 
 import com.fasterxml.jackson.core.JacksonException;
+import io.penstock.accountservice.custody.VaultAwayException;
 import jakarta.ws.rs.WebApplicationException;
 import jakarta.ws.rs.core.Response;
 import java.util.LinkedHashMap;
@@ -19,6 +20,11 @@ class ProblemMappers {
         Response.ResponseBuilder response = response(e.status(), e.code(), e.getMessage(), e.extra());
         Object retryAfter = e.extra().get("retry_after");
         return (retryAfter == null ? response : response.header("Retry-After", retryAfter)).build();
+    }
+
+    @ServerExceptionMapper
+    Response keysAway(VaultAwayException e) {
+        return response(503, "keys_unavailable", e.getMessage(), Map.of()).build();
     }
 
     @ServerExceptionMapper

@@ -2,64 +2,79 @@ package io.penstock.accountservice.statement;
 
 import io.penstock.accountservice.config.ServiceConfig;
 import io.penstock.accountservice.problem.ProblemException;
+import io.penstock.statement.SharedUsedStatements;
 import io.penstock.statement.StatementRejectedException;
 import io.penstock.statement.StatementSecret;
 import io.penstock.statement.StatementSigner;
 import io.penstock.statement.StatementVerifier;
+import io.penstock.statement.UsedStatements;
+import io.quarkus.runtime.Startup;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import javax.sql.DataSource;
 import org.jboss.logging.Logger;
 import org.jboss.resteasy.reactive.server.ServerRequestFilter;
 import org.jboss.resteasy.reactive.server.SimpleResourceInfo;
 
 /** Lets only requests through that carry a valid statement of the one caller that the resource is for. */
+@Startup
 @ApplicationScoped
 class StatementFilter {
     private static final Logger LOG = Logger.getLogger(StatementFilter.class);
+    private static final String BILLING_SECRET = "penstock.statement.billing-secret";
+    private static final String OPERATOR_SECRET = "penstock.statement.operator-secret";
 
     private final StatementVerifier controlPlane;
 
-    /** Null without billing's secret. */
-    private final StatementVerifier billing;
-
+    private final Optional<StatementVerifier> billing;
+    private final Optional<StatementVerifier> operator;
     private final CurrentStatement current;
     private final Clock clock;
 
-    StatementFilter(ServiceConfig config, CurrentStatement current, Clock clock) {
+    StatementFilter(ServiceConfig config, DataSource database, CurrentStatement current, Clock clock) {
         ServiceConfig.Statement settings = config.statement();
-        this.controlPlane = new StatementVerifier(
+        UsedStatements used = new SharedUsedStatements(database, "account_service.used_statement");
+        BiFunction<String, List<StatementSecret>, StatementVerifier> verifier = (issuer, secrets) ->
+                new StatementVerifier(issuer, secrets, settings.maxAge(), settings.clockSkew(), used);
+        this.controlPlane = verifier.apply(
                 "control-plane",
-                StatementSecret.parse("penstock.statement.secret", settings.secret()),
-                settings.maxAge(),
-                settings.clockSkew());
+                StatementSecret.accepted("penstock.statement.secret", settings.secret(), settings.secretAlternate()));
         this.billing = settings.billingSecret()
-                .map(secret -> new StatementVerifier(
+                .map(secret -> verifier.apply(
                         "billing",
-                        StatementSecret.parse("penstock.statement.billing-secret", secret),
-                        settings.maxAge(),
-                        settings.clockSkew()))
-                .orElse(null);
+                        StatementSecret.accepted(BILLING_SECRET, secret, settings.billingSecretAlternate())));
+        this.operator = settings.operatorSecret()
+                .map(secret -> verifier.apply(
+                        "operator",
+                        StatementSecret.accepted(OPERATOR_SECRET, secret, settings.operatorSecretAlternate())));
         this.current = current;
         this.clock = clock;
     }
 
     /** Chosen by the matched resource, since one resource has many spellings of its path. */
     StatementVerifier verifierOf(Class<?> resource) {
-        if (!resource.isAnnotationPresent(CalledByBilling.class)) {
-            return controlPlane;
+        if (resource.isAnnotationPresent(CalledByBilling.class)) {
+            return billing.orElseThrow(
+                    () -> ProblemException.unavailable("billing_not_configured", BILLING_SECRET + " is not set"));
         }
-        if (billing == null) {
-            throw ProblemException.unavailable(
-                    "billing_not_configured", "penstock.statement.billing-secret is not set");
+        if (resource.isAnnotationPresent(CalledByOperator.class)) {
+            return operator.orElseThrow(
+                    () -> ProblemException.unauthorized("operator_not_configured", OPERATOR_SECRET + " is not set"));
         }
-        return billing;
+        return controlPlane;
     }
 
     @ServerRequestFilter
     void check(ContainerRequestContext context, SimpleResourceInfo resource) throws IOException {
+        if (resource.getResourceClass().isAnnotationPresent(CalledByAnyone.class)) {
+            return;
+        }
         StatementVerifier verifier = verifierOf(resource.getResourceClass());
         byte[] body = context.hasEntity() ? context.getEntityStream().readAllBytes() : new byte[0];
         context.setEntityStream(new ByteArrayInputStream(body));

@@ -54,6 +54,10 @@ public class AccountEntity {
     @Column(name = "jwt_hash")
     public String jwtHash;
 
+    /** The operator's public key that signed {@link #jwt}; null if an earlier release signed it. */
+    @Column(name = "signed_by")
+    public String signedBy;
+
     /** Unix seconds; only ever grows. */
     @Column(name = "jwt_iat")
     public long jwtIat;

@@ -36,6 +36,14 @@ public class OperatorEntity {
     @Column(name = "active_signing_key")
     public int activeSigningKey;
 
+    /** The key that was active before the last switch, until it is retired; null outside a rotation. */
+    @Column(name = "previous_signing_key")
+    public Integer previousSigningKey;
+
+    /** The key store's version of each signing key, separated by commas. */
+    @Column(name = "signing_key_versions")
+    public String signingKeyVersions;
+
     @Column(name = "created_at")
     public Instant createdAt;
 }

@@ -5,6 +5,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The revocation log. */
 @ApplicationScoped
@@ -20,6 +21,12 @@ public class Revocations implements PanacheRepository<RevocationEvent> {
             }
         }
         return latest;
+    }
+
+    /** The entry that counts for a key. */
+    public Optional<RevocationEvent> latest(String accountId, String userPublicKey) {
+        return find("accountId = ?1 and userPublicKey = ?2 order by id desc", accountId, userPublicKey)
+                .firstResultOptional();
     }
 
     /**

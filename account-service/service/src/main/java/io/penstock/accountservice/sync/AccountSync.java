@@ -1,6 +1,7 @@
 package io.penstock.accountservice.sync;
 
 import io.penstock.accountservice.account.ClaimsBuilder;
+import io.penstock.accountservice.account.NewerClaims;
 import io.penstock.accountservice.account.OpenRegions;
 import io.penstock.accountservice.audit.AuditLog;
 import io.penstock.accountservice.custody.KeyVault;
@@ -9,11 +10,12 @@ import io.penstock.accountservice.problem.ProblemException;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.AccountState;
 import io.penstock.accountservice.store.Accounts;
+import io.penstock.accountservice.store.Locks;
+import io.penstock.accountservice.store.StoredTokens;
 import io.penstock.claims.AccountClaims;
 import io.penstock.statement.Statement;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +40,10 @@ public class AccountSync {
     private final OpenRegions regions;
     private final KeyVault vault;
     private final AuditLog audit;
-    private final EntityManager entities;
+    private final NewerClaims newerClaims;
+    private final Locks locks;
     private final Clock clock;
+    private final long startSecond;
 
     AccountSync(
             Accounts accounts,
@@ -49,7 +53,8 @@ public class AccountSync {
             OpenRegions regions,
             KeyVault vault,
             AuditLog audit,
-            EntityManager entities,
+            NewerClaims newerClaims,
+            Locks locks,
             Clock clock) {
         this.accounts = accounts;
         this.builder = builder;
@@ -58,7 +63,9 @@ public class AccountSync {
         this.regions = regions;
         this.vault = vault;
         this.audit = audit;
-        this.entities = entities;
+        this.newerClaims = newerClaims;
+        this.locks = locks;
+        this.startSecond = clock.instant().getEpochSecond();
         this.clock = clock;
     }
 
@@ -69,8 +76,9 @@ public class AccountSync {
     /** Brings the account's latest claims to all nodes. Throws what stands in the way, after recording it. */
     void run(String accountId) {
         QuarkusTransaction.requiringNew().run(() -> {
-            lock(accountId);
+            locks.exclusive("sync|" + accountId);
             try {
+                adoptNewerClaims(accountId);
                 Signed signed = QuarkusTransaction.requiringNew().call(() -> sign(accountId));
                 if (signed != null) {
                     Delivery delivery = deliver(signed);
@@ -100,15 +108,30 @@ public class AccountSync {
                 LOG.warnf(
                         "account %s: a node holds %s instead of the claims signed last (%s)",
                         accountId, jwt.isEmpty() ? "no claims" : "claims " + Tokens.hash(jwt), account.jwtHash);
+                newerClaims.adopt(accountId, jwt);
             }
         }
         return equal && found.size() >= Math.max(1, nodes.nodes());
     }
 
-    private void lock(String accountId) {
-        entities.createNativeQuery("select pg_advisory_xact_lock(hashtextextended(:key, 7))")
-                .setParameter("key", "sync|" + accountId)
-                .getSingleResult();
+    /** The database may have been restored since a token was signed before this start, so the nodes are asked first. */
+    private void adoptNewerClaims(String accountId) {
+        AccountEntity account = QuarkusTransaction.requiringNew().call(() -> accounts.findById(accountId));
+        if (account == null
+                || account.jwt == null
+                || account.jwtIat >= startSecond
+                || account.state == AccountState.DELETED) {
+            return;
+        }
+        List<SystemConnection> connected = system.connected();
+        if (connected.isEmpty()) {
+            throw new NoConnectionException();
+        }
+        connected.stream()
+                .flatMap(region -> region.lookup(account.publicKey).stream())
+                .distinct()
+                .filter(jwt -> !jwt.equals(account.jwt))
+                .forEach(jwt -> newerClaims.adopt(accountId, jwt));
     }
 
     private Signed sign(String accountId) {
@@ -117,18 +140,12 @@ public class AccountSync {
             return null;
         }
         if (account.jwt == null || account.signedRevision != account.revision) {
-            AccountClaims claims = builder.build(account);
-            long issuedAt = Math.max(clock.instant().getEpochSecond(), account.jwtIat + 1);
-            String jwt = operator.signAccount(claims, issuedAt);
-            if (jwt.length() > MAX_TOKEN_LENGTH) {
-                throw ProblemException.invalid("the claims of account " + accountId + " are too large: " + jwt.length()
-                        + " characters of " + MAX_TOKEN_LENGTH + "; revoke all users at once instead of one by one");
-            }
-            account.jwt = jwt;
-            account.jwtHash = Tokens.hash(jwt);
-            account.jwtIat = issuedAt;
-            account.signedRevision = account.revision;
+            sign(account, builder.build(account));
             account.signedGeneration = account.generation;
+        } else if (!operator.activeKey().equals(account.signedBy)) {
+            // The stored claims are signed as they are, since building them again can fail.
+            account.revision++;
+            sign(account, StoredTokens.account(account.jwt, accountId));
         }
         String deletion = account.state == AccountState.DELETING ? operator.signDeletion(account.publicKey) : null;
         return new Signed(
@@ -138,6 +155,21 @@ public class AccountSync {
                 deletion,
                 account.publicKey,
                 regions.of(account));
+    }
+
+    private void sign(AccountEntity account, AccountClaims claims) {
+        long issuedAt = Math.max(clock.instant().getEpochSecond(), account.jwtIat + 1);
+        String jwt = operator.signAccount(claims, issuedAt);
+        if (jwt.length() > MAX_TOKEN_LENGTH) {
+            throw ProblemException.invalid(
+                    "the claims of account " + account.accountId + " are too large: " + jwt.length() + " characters of "
+                            + MAX_TOKEN_LENGTH + "; revoke all users at once instead of one by one");
+        }
+        account.jwt = jwt;
+        account.jwtHash = Tokens.hash(jwt);
+        account.jwtIat = issuedAt;
+        account.signedBy = operator.activeKey();
+        account.signedRevision = account.revision;
     }
 
     private Delivery deliver(Signed signed) {

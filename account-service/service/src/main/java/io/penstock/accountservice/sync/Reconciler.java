@@ -2,6 +2,7 @@ package io.penstock.accountservice.sync;
 
 import io.penstock.accountservice.account.Housekeeping;
 import io.penstock.accountservice.config.ServiceConfig;
+import io.penstock.accountservice.issue.IssueLimits;
 import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.OperatorEntity;
@@ -27,6 +28,7 @@ public class Reconciler {
     private static final Logger LOG = Logger.getLogger(Reconciler.class);
     private static final long HOUSEKEEPING_SECONDS = 2;
     private static final long COUNT_NODES_SECONDS = 10;
+    private static final long TAKE_OVER_SECONDS = 10;
 
     private final Accounts accounts;
     private final AccountSync sync;
@@ -34,6 +36,7 @@ public class Reconciler {
     private final SystemConnections system;
     private final OperatorKeys operatorKeys;
     private final Housekeeping housekeeping;
+    private final IssueLimits issueLimits;
     private final ServiceConfig config;
     private final AtomicLong repairs = new AtomicLong();
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(
@@ -46,6 +49,7 @@ public class Reconciler {
             SystemConnections system,
             OperatorKeys operatorKeys,
             Housekeeping housekeeping,
+            IssueLimits issueLimits,
             ServiceConfig config) {
         this.accounts = accounts;
         this.sync = sync;
@@ -53,6 +57,7 @@ public class Reconciler {
         this.system = system;
         this.operatorKeys = operatorKeys;
         this.housekeeping = housekeeping;
+        this.issueLimits = issueLimits;
         this.config = config;
     }
 
@@ -67,10 +72,24 @@ public class Reconciler {
                 COUNT_NODES_SECONDS,
                 TimeUnit.SECONDS);
         var _ = timer.scheduleWithFixedDelay(
+                () -> guarded("taking over pushes", this::takeOverPushes),
+                TAKE_OVER_SECONDS,
+                TAKE_OVER_SECONDS,
+                TimeUnit.SECONDS);
+        var _ = timer.scheduleWithFixedDelay(
+                () -> guarded("removing full buckets", issueLimits::removeFull), 1, 1, TimeUnit.HOURS);
+        var _ = timer.scheduleWithFixedDelay(
                 () -> guarded("housekeeping", this::tidyUp),
                 HOUSEKEEPING_SECONDS,
                 HOUSEKEEPING_SECONDS,
                 TimeUnit.SECONDS);
+    }
+
+    /** Another replica may have stopped between a change and its push. */
+    private void takeOverPushes() {
+        for (String accountId : QuarkusTransaction.requiringNew().call(accounts::syncingIds)) {
+            var _ = queue.request(accountId);
+        }
     }
 
     private void inEachRegion(String what, Consumer<SystemConnection> work) {

@@ -13,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -91,13 +92,14 @@ class LocalEncryptedKeyVaultTest {
         open().generate(WORKER, KeyType.ACCOUNT);
         Path other = folder.resolve("other-kek");
         KekFile.create(other, new SecureRandom());
-        KeyVault vault = LocalEncryptedKeyVault.open(keys(), other, false, new SecureRandom());
+        KeyVault vault = TestingCustody.opened(folder, Map.of("kek-file", other.toString()))
+                .vault();
         assertThatThrownBy(() -> vault.publicKey(WORKER)).isInstanceOf(VaultException.class);
     }
 
     @Test
     void aMissingKekIsMadeForAnEmptyStoreOnly() throws Exception {
-        assertThatThrownBy(() -> LocalEncryptedKeyVault.open(keys(), kek(), false, new SecureRandom()))
+        assertThatThrownBy(() -> TestingCustody.opened(folder, Map.of("create-kek", "false")))
                 .hasMessageContaining("create-kek");
         open().generate(WORKER, KeyType.ACCOUNT);
         Files.delete(kek());
@@ -151,7 +153,7 @@ class LocalEncryptedKeyVaultTest {
     }
 
     private KeyVault open() {
-        return LocalEncryptedKeyVault.open(keys(), kek(), true, new SecureRandom());
+        return TestingCustody.opened(folder, Map.of()).vault();
     }
 
     private Path keys() {

@@ -1,0 +1,127 @@
+package io.penstock.accountservice.account;
+
+import io.penstock.accountservice.audit.AuditLog;
+import io.penstock.accountservice.operator.OperatorKeys;
+import io.penstock.accountservice.store.AccountEntity;
+import io.penstock.accountservice.store.Accounts;
+import io.penstock.accountservice.store.GroupEntity;
+import io.penstock.accountservice.store.Groups;
+import io.penstock.accountservice.store.KeyState;
+import io.penstock.accountservice.store.KeyVersionEntity;
+import io.penstock.accountservice.store.RevocationEvent;
+import io.penstock.accountservice.store.Revocations;
+import io.penstock.accountservice.store.StoredTokens;
+import io.penstock.claims.AccountClaims;
+import io.penstock.claims.InvalidTokenException;
+import io.penstock.claims.JwtDecoder;
+import io.penstock.claims.SigningKey;
+import io.penstock.statement.Statement;
+import io.quarkus.narayana.jta.QuarkusTransaction;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jboss.logging.Logger;
+
+/**
+ * Takes from the nodes what an older database has forgotten. A token is stored before it is pushed, so a node has a newer
+ * one only after the database has gone back in time. Without this, the next push would let revoked users back in.
+ */
+@ApplicationScoped
+public class NewerClaims {
+    private static final Logger LOG = Logger.getLogger(NewerClaims.class);
+    private static final String REASON = "restored from the claims on the nodes";
+
+    private final Accounts accounts;
+    private final Groups groups;
+    private final Revocations revocations;
+    private final RevocationService revocationService;
+    private final RevocationJournal journal;
+    private final OperatorKeys operatorKeys;
+    private final AuditLog audit;
+
+    NewerClaims(
+            Accounts accounts,
+            Groups groups,
+            Revocations revocations,
+            RevocationService revocationService,
+            RevocationJournal journal,
+            OperatorKeys operatorKeys,
+            AuditLog audit) {
+        this.accounts = accounts;
+        this.groups = groups;
+        this.revocations = revocations;
+        this.revocationService = revocationService;
+        this.journal = journal;
+        this.operatorKeys = operatorKeys;
+        this.audit = audit;
+    }
+
+    /** Takes the revocations and the removals of keys from a node's token, if it is the operator's and is newer. */
+    public void adopt(String accountId, String jwt) {
+        AccountClaims held;
+        try {
+            held = JwtDecoder.decodeAccount(jwt);
+        } catch (InvalidTokenException _) {
+            return;
+        }
+        QuarkusTransaction.requiringNew()
+                .call(() -> adopt(accounts.lock(accountId).orElseThrow(), held))
+                .forEach(journal::append);
+    }
+
+    private List<RevocationEvent> adopt(AccountEntity account, AccountClaims held) {
+        long issuedAt = held.registered().issuedAt();
+        if (account.jwt == null
+                || issuedAt <= account.jwtIat
+                || !held.subject().equals(account.publicKey)
+                || !operatorKeys.signingKeys().contains(held.issuer())) {
+            return List.of();
+        }
+        List<RevocationEvent> restored = new ArrayList<>();
+        Map<String, RevocationEvent> inForce = revocations.inForce(account.accountId);
+        held.revocations().forEach((key, second) -> {
+            if (!inForce.containsKey(key) || inForce.get(key).revokedAt < second) {
+                restored.add(revocationService.append(
+                        Statement.SELF, account, key, RevocationEvent.Kind.REVOKED, second, REASON));
+            }
+        });
+        List<String> removed = removeKeysMissingFrom(held, account);
+        // The next token must be newer than the nodes', or they would not take it.
+        account.jwtIat = issuedAt;
+        account.revision++;
+        audit.append(
+                Statement.SELF,
+                "account.newer_claims_adopted",
+                account.accountId,
+                Map.of("issued_at", issuedAt, "revocations", restored.size(), "removed_keys", removed));
+        LOG.warnf(
+                "account %s: the nodes have newer claims than the database, as after a restore; took %d revocations and %d removed keys from them",
+                account.accountId, restored.size(), removed.size());
+        return restored;
+    }
+
+    private List<String> removeKeysMissingFrom(AccountClaims held, AccountEntity account) {
+        // Claims with only the management key may be those of a suspension, which removes no key.
+        if (held.signingKeys().size() < 2) {
+            return List.of();
+        }
+        AccountClaims own = StoredTokens.account(account.jwt, account.accountId);
+        Set<String> gone =
+                own.signingKeys().stream().map(SigningKey::key).collect(Collectors.toCollection(HashSet::new));
+        held.signingKeys().forEach(key -> gone.remove(key.key()));
+        List<String> removed = new ArrayList<>();
+        for (GroupEntity group : groups.allOf(account.accountId)) {
+            for (KeyVersionEntity version : groups.versions(group)) {
+                if (!group.internal && gone.contains(version.publicKey)) {
+                    version.state = KeyState.REMOVED;
+                    removed.add(version.publicKey);
+                }
+            }
+        }
+        return removed;
+    }
+}

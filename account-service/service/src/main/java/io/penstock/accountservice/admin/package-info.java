@@ -1,0 +1,2 @@
+/** The routes of the operator's command, {@code penstock-admin}. */
+package io.penstock.accountservice.admin;
