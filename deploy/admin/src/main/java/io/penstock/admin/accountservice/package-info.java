@@ -1,0 +1,2 @@
+/** Calls the operator's routes of account-service. */
+package io.penstock.admin.accountservice;
