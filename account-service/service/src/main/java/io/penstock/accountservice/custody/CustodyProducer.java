@@ -1,11 +1,14 @@
 package io.penstock.accountservice.custody;
 
 import io.penstock.accountservice.config.ServiceConfig;
+import io.penstock.support.tls.OutgoingTls;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 import java.net.http.HttpClient;
+import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Optional;
 import javax.sql.DataSource;
 
 /** Chooses the key store and the sources of time and randomness. */
@@ -13,7 +16,8 @@ import javax.sql.DataSource;
 class CustodyProducer {
     @Produces
     @Singleton
-    Custody custody(ServiceConfig config, DataSource database) {
+    Custody custody(ServiceConfig config, DataSource database, OutgoingTls tls) {
+        Optional<Path> caFile = config.keystore().transit().caFile();
         return new Custody(
                 config.keystore(),
                 new DatabaseStore(database),
@@ -22,6 +26,7 @@ class CustodyProducer {
                         .connectTimeout(TransitClient.TIMEOUT)
                         // A standby node of Vault may redirect to the active one.
                         .followRedirects(HttpClient.Redirect.NORMAL)
+                        .sslContext((caFile.isPresent() ? OutgoingTls.of(caFile) : tls).sslContext())
                         .build());
     }
 

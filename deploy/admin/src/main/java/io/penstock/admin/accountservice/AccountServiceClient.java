@@ -7,6 +7,7 @@ import io.penstock.admin.support.Pause;
 import io.penstock.statement.Statement;
 import io.penstock.statement.StatementSecret;
 import io.penstock.statement.StatementSigner;
+import io.penstock.support.tls.OutgoingTls;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -54,6 +55,7 @@ public final class AccountServiceClient {
             this.http = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_1_1)
                     .connectTimeout(CONNECT_TIMEOUT)
+                    .sslContext(OutgoingTls.of(caFile).sslContext())
                     .build();
         } catch (IllegalArgumentException e) {
             throw new AdminException(e.getMessage(), e);
