@@ -5,7 +5,7 @@ import type { NatsConnection } from '@nats-io/transport-node';
 import { type Browser, test } from '@playwright/test';
 import { order } from '../support/questions.ts';
 import { expect, type Tenant, tenant } from '../support/tenants.ts';
-import { fill, liftLimits, scaled, times } from './load.ts';
+import { connector, fill, liftLimits, scaled, times } from './load.ts';
 import { firstRow, missedTargets, percentile, probing, report, tabMegabytes, timed, untilRow } from './measure.ts';
 
 const ORDERS = scaled(1_000_000);
@@ -160,7 +160,8 @@ test('tail', async ({ browser }) => {
 
 test('connections', async () => {
   const open: NatsConnection[] = [];
-  await times(CONNECTIONS, 25, async () => open.push(await big.connect()));
+  const connect = connector(big);
+  await times(CONNECTIONS, 25, async () => open.push(await connect()));
   const total = async () =>
     (await big.call<{ total: number }>('GET', `/accounts/${big.account}/connections?page[size]=1`)).total;
   await expect.poll(total).toBeGreaterThanOrEqual(CONNECTIONS);

@@ -10,7 +10,7 @@ export function report(what: string, value: number, unit: string, target?: numbe
   const met = target === undefined || value < target;
   const verdict = target === undefined ? '' : `  target < ${target}  ${met ? 'met' : 'MISSED'}`;
   const figure = value.toLocaleString('en', { maximumFractionDigits: value < 100 ? 2 : 0 });
-  console.log(`${what.padEnd(72)} ${figure.padStart(10)} ${unit.padEnd(2)}${verdict}`);
+  process.stdout.write(`${what.padEnd(72)} ${figure.padStart(10)} ${unit.padEnd(2)}${verdict}\n`);
   if (!met) missed.push(what);
 }
 
