@@ -219,9 +219,14 @@ class ConfigCalloutWireTest {
         service.wire.publish(Callouts.SUBJECT, "", "");
         assertThat(service.wire.next()).isEqualTo("-ERR 'Permissions Violation for Publish to \"$SYS.REQ.USER.AUTH\"'");
         try (TestingWire inside = login(GUEST, r -> r.admit(ISSUER, "AUTH"))) {
-            assertThat(whoIs(inside).path("permissions")).isEqualTo(JSON.readTree("""
-                    {"publish": {"deny": ["$SYS.REQ.USER.AUTH", "$SYS._INBOX.>"]},
-                     "subscribe": {"deny": ["$SYS.REQ.USER.AUTH", "$SYS._INBOX.>"]}}"""));
+            JsonNode permissions = whoIs(inside).path("permissions");
+            for (String right : List.of("publish", "subscribe")) {
+                // nats-server lists them in any order.
+                assertThat(permissions.path(right).path("deny"))
+                        .extracting(JsonNode::asText)
+                        .containsExactlyInAnyOrder("$SYS.REQ.USER.AUTH", "$SYS._INBOX.>");
+                assertThat(permissions.path(right).has("allow")).isFalse();
+            }
             inside.send("SUB $SYS.REQ.> 1");
             inside.flush();
             try (TestingWire other = login(GUEST, r -> r.admit(ISSUER, "A"))) {
