@@ -1,0 +1,146 @@
+package io.penstock.admin.realm;
+
+import io.penstock.admin.support.AdminException;
+import io.penstock.admin.support.Settings;
+import io.penstock.admin.support.SettingsOptions;
+import io.penstock.admin.support.Trust;
+import io.penstock.protocol.Durations;
+import java.io.PrintWriter;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code penstock-admin realm}. */
+@Command(name = "realm", description = "Sets up the Keycloak realm.", subcommands = RealmCommand.Apply.class)
+public final class RealmCommand {
+    @Command(
+            name = "apply",
+            description = "Creates the realm or brings it to this release's state. Keeps users and your own settings.",
+            footer = {
+                "Secrets come from these variables, or from the file that NAME_FILE names:",
+                "  PENSTOCK_KEYCLOAK_ADMIN_PASSWORD, for PENSTOCK_KEYCLOAK_ADMIN_USER (admin)",
+                "    or PENSTOCK_KEYCLOAK_ADMIN_CLIENT_ID with ..._CLIENT_SECRET",
+                "  PENSTOCK_CONSOLE_CLIENT_SECRET",
+                "  PENSTOCK_CONTROL_PLANE_CLIENT_SECRET"
+            })
+    static final class Apply implements Runnable {
+        private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
+
+        @Spec
+        private CommandSpec spec;
+
+        @Mixin
+        private SettingsOptions options;
+
+        @Option(names = "--url", required = true, paramLabel = "URL", description = "Keycloak, without /realms/...")
+        private String url;
+
+        @Option(names = "--public-url", paramLabel = "URL", description = "The console. Default: PENSTOCK_PUBLIC_URL.")
+        private String publicUrl;
+
+        @Option(
+                names = "--control-plane-url",
+                paramLabel = "URL",
+                description = "Where Keycloak reaches the control plane. Default: the public URL.")
+        private String controlPlaneUrl;
+
+        @Option(names = "--realm", defaultValue = "penstock", paramLabel = "NAME", description = "Default: penstock.")
+        private String realm;
+
+        @Option(names = "--ca", paramLabel = "FILE", description = "Default: PENSTOCK_TLS_CA_FILE.")
+        private Path ca;
+
+        @Option(
+                names = "--wait",
+                defaultValue = "5m",
+                paramLabel = "DURATION",
+                description = "How long to wait for Keycloak. Default: 5m.")
+        private String patience;
+
+        @Option(names = "--theme-installed", description = "Does not ask Keycloak whether it has Penstock's theme.")
+        private boolean themeInstalled;
+
+        @Override
+        public void run() {
+            Settings settings = options.load().with("ca-file", ca);
+            String console = Addresses.origin(
+                    "--public-url",
+                    Optional.ofNullable(publicUrl)
+                            .or(() -> settings.environment("PENSTOCK_PUBLIC_URL"))
+                            .orElseThrow(() -> new AdminException("give --public-url, or set PENSTOCK_PUBLIC_URL")));
+            Definition definition = new Definition(
+                    Addresses.realm(realm),
+                    console,
+                    controlPlaneUrl == null ? console : Addresses.origin("--control-plane-url", controlPlaneUrl),
+                    required(settings, "PENSTOCK_CONSOLE_CLIENT_SECRET"),
+                    required(settings, "PENSTOCK_CONTROL_PLANE_CLIENT_SECRET"));
+            HttpClient.Builder client =
+                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_LIMIT);
+            Trust.caFile(settings).map(Apply::trusting).ifPresent(client::sslContext);
+            PrintWriter out = spec.commandLine().getOut();
+            try (HttpClient http = client.build()) {
+                AdminApi api = new AdminApi(http, Addresses.keycloak(url), grant(settings));
+                api.await(patience(), out::println);
+                new Realm(api, definition, out::println).apply(themeInstalled || api.hasLoginTheme(Branding.THEME));
+            } finally {
+                out.flush();
+            }
+        }
+
+        private static javax.net.ssl.SSLContext trusting(Path file) {
+            try (var in = java.nio.file.Files.newInputStream(file)) {
+                var store = java.security.KeyStore.getInstance("PKCS12");
+                store.load(null, null);
+                for (var one : java.security.cert.CertificateFactory.getInstance("X.509")
+                        .generateCertificates(in)) {
+                    store.setCertificateEntry("ca" + store.size(), one);
+                }
+                var trust = javax.net.ssl.TrustManagerFactory.getInstance("PKIX");
+                trust.init(store);
+                var context = javax.net.ssl.SSLContext.getInstance("TLS");
+                context.init(null, trust.getTrustManagers(), null);
+                return context;
+            } catch (java.io.IOException | java.security.GeneralSecurityException e) {
+                throw new AdminException(file + " holds no usable certificate: " + AdminException.reason(e), e);
+            }
+        }
+
+        private Duration patience() {
+            try {
+                return Durations.parse(patience.strip());
+            } catch (IllegalArgumentException e) {
+                throw new AdminException("--wait must be a duration such as 90s or 5m, not \"" + patience + "\"", e);
+            }
+        }
+
+        private static Map<String, String> grant(Settings settings) {
+            Optional<String> client = settings.environment("PENSTOCK_KEYCLOAK_ADMIN_CLIENT_ID");
+            if (client.isPresent()) {
+                return Map.of(
+                        "grant_type", "client_credentials",
+                        "client_id", client.get(),
+                        "client_secret", required(settings, "PENSTOCK_KEYCLOAK_ADMIN_CLIENT_SECRET"));
+            }
+            String user = settings.environment("PENSTOCK_KEYCLOAK_ADMIN_USER").orElse("admin");
+            String password = required(settings, "PENSTOCK_KEYCLOAK_ADMIN_PASSWORD");
+            return Map.of("grant_type", "password", "client_id", "admin-cli", "username", user, "password", password);
+        }
+
+        private static String required(Settings settings, String variable) {
+            return Settings.of(Map.of(), Map.of())
+                    .with(variable, settings.environment(variable).orElse(null))
+                    .with(
+                            variable + "-file",
+                            settings.environment(variable + "_FILE").orElse(null))
+                    .optional(variable)
+                    .orElseThrow(() -> new AdminException("set " + variable + " or " + variable + "_FILE"));
+        }
+    }
+}
