@@ -4,8 +4,10 @@ import io.penstock.accountservice.custody.Custody;
 import io.penstock.accountservice.custody.VaultException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.UUID;
 
 /** The processes that serve from this database. Call every method in a transaction. */
@@ -15,8 +17,7 @@ public class Replicas {
     private static final String ALIVE = "seen_at > statement_timestamp() - interval '16 seconds'";
 
     private final UUID id = UUID.randomUUID();
-    private final String host = Objects.requireNonNullElse(
-            System.getenv("HOSTNAME"), "pid " + ProcessHandle.current().pid());
+    private final String host = hostName();
     private final Custody custody;
     private final EntityManager entities;
 
@@ -27,6 +28,15 @@ public class Replicas {
 
     /** @param wrappingKeys the ids of those that the process has, the preferred one first */
     public record Replica(String host, List<String> wrappingKeys) {}
+
+    private static String hostName() {
+        try {
+            // InetAddress would ask the name service, which can take long.
+            return Files.readString(Path.of("/proc/sys/kernel/hostname")).strip();
+        } catch (IOException _) {
+            return "process " + ProcessHandle.current().pid();
+        }
+    }
 
     /** Records that this process is alive, and which wrapping keys it has. */
     public void report() {

@@ -29,6 +29,27 @@ class CustodyTest {
     @TempDir
     Path folder;
 
+    /** The bytes are those of the test keys in the first release's fixture. */
+    @Test
+    void theFirstReleasesFolderOpens() throws IOException {
+        Path owner = Files.createDirectories(folder.resolve("keys/operator"));
+        Files.write(
+                owner.resolve("dek"),
+                Base64.getDecoder()
+                        .decode(
+                                "UFNUMRDDq24iBMhOZchdieVgNJHnGNWxHWWC0ZVOotYAdsBXRtnmrBkNgGS0PW6k78/h+QFMAE1vz+/kFVOuVA=="));
+        Files.write(
+                owner.resolve("identity.1"),
+                Base64.getDecoder()
+                        .decode(
+                                "UFNUMTj5Ga38AHmfgYGZ2q/LJTXWSkITxJUix1HZvBIaCBI7bSTWqQG1ihpovhPJpHxqTY0Mdw/6L+POq9bHsK8ybrZI2XorokmATNallv7E6ZDnUAuxUIiJ"));
+
+        Custody custody = withKeys("kek", "FajhRzJ05DBZ+rYHUeScOXfTLl5aHYw6oM+P7AbR9Mo=");
+
+        assertThat(custody.vault().publicKey(OPERATOR))
+                .isEqualTo("OAW35FE423YI2D3LCOXL3R3YKVOAO6UBSTXS4NVWGTBL6KJE2STBS6W3");
+    }
+
     @Test
     void makesNoWrappingKeyOverADatabaseThatHasAnOperator() {
         assertThatThrownBy(() -> TestingCustody.of(folder, Map.of()).open(true)).hasMessageContaining("restore it");
