@@ -1,10 +1,11 @@
-import { readFileSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect, credsAuthenticator, type NatsConnection } from '@nats-io/transport-node';
 import type { Page } from '@playwright/test';
 import { seriousFindings } from '../support/axe.ts';
 import { expectAsDocumented } from '../support/contract.ts';
-import { addresses, region } from '../support/stack.ts';
+import { addresses, home, penstock, region } from '../support/stack.ts';
 import { confirmByName, expect, listen, type Tenant, tenant, test } from '../support/tenants.ts';
 
 type Name = 'east' | 'west';
@@ -184,6 +185,50 @@ test('streams are made in a region that no client of the account has used', asyn
     const made = await stranger.call('POST', `/accounts/${id}/streams`, { name: 'FIRST', ...placement });
     expect(made, name).toMatchObject({ region: 'west' });
   }
+});
+
+test('Terraform opens an account to both regions, mirrors a stream and promotes the mirror', () => {
+  const folder = test.info().outputPath('terraform');
+  mkdirSync(folder, { recursive: true });
+  writeFileSync(
+    `${folder}/main.tf`,
+    `terraform {
+      required_providers { penstock = { source = "penstock/penstock" } }
+    }
+    resource "penstock_project" "p" { name = "regions" }
+    resource "penstock_account" "a" {
+      project = penstock_project.p.id
+      name    = "both"
+      regions = ["east", "west"]
+    }
+    resource "penstock_stream" "s" {
+      account  = penstock_account.a.id
+      name     = "ORDERS"
+      subjects = ["orders.>"]
+    }
+    action "penstock_mirror_stream" "m" {
+      config {
+        account = penstock_account.a.id
+        stream  = penstock_stream.s.name
+        region  = "west"
+      }
+    }
+    action "penstock_promote_mirror" "p" {
+      config {
+        account = penstock_account.a.id
+        stream  = "ORDERS_WEST"
+      }
+    }`,
+  );
+  const apply = (...more: string[]) =>
+    execFileSync(penstock, ['terraform', '--home', home(), `-chdir=${folder}`, 'apply', '-auto-approve', ...more], {
+      encoding: 'utf8',
+    });
+
+  apply();
+
+  expect(apply('-invoke=action.penstock_mirror_stream.m')).toContain('Made the mirror ORDERS_WEST in west.');
+  expect(apply('-invoke=action.penstock_promote_mirror.p')).toContain('Promoted ORDERS_WEST');
 });
 
 test('the service goes on when the home region is killed', async ({ owner, browser }) => {

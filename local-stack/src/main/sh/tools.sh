@@ -113,6 +113,13 @@ arguments = [os.fsencode(argument) for argument in sys.argv[1:]]
 os._exit(library.RunCli(len(arguments), (ctypes.c_char_p * len(arguments))(*arguments), 1, 2) & 0xFF)
 EOF
     chmod +x "$home/terraform"
+    # Python takes a third of each start, so a compiled launcher replaces the script where one can be made.
+    cc -x c -o "$home/compiled" - -x none "$library" -Wl,-rpath,"$(dirname -- "$library")" 2>/dev/null <<'EOF' &&
+#include <unistd.h>
+long long RunCli(long long count, char **arguments, long long out, long long err);
+int main(int count, char **arguments) { _exit(RunCli(count - 1, arguments + 1, 1, 2) & 0xFF); }
+EOF
+      "$home/compiled" version >/dev/null 2>&1 && mv "$home/compiled" "$home/terraform"
   fi
   printf '%s\n' "$home/terraform"
 }
