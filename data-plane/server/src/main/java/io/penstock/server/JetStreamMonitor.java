@@ -32,6 +32,9 @@ final class JetStreamMonitor implements JetStreamSource {
     /** Written by the main thread. */
     private volatile JetStreamSettings settings;
 
+    /** Stays true: a node that loses its quorum later still serves core NATS. */
+    private volatile boolean joined;
+
     JetStreamMonitor(
             JetStream jetStream, ClusterPart cluster, LatencyHistograms latencies, JetStreamSettings settings) {
         this.jetStream = jetStream;
@@ -50,6 +53,20 @@ final class JetStreamMonitor implements JetStreamSource {
         return problem != null || cluster == null
                 ? problem
                 : cluster.ask(ClusterReports::problem, "JetStream gives no answer");
+    }
+
+    @Override
+    public String notJoined() {
+        if (joined || cluster == null) {
+            return null;
+        }
+        String problem = cluster.ask(
+                reports -> reports.problem() != null ? reports.problem() : reports.behind(),
+                "JetStream gives no answer");
+        if (problem == null) {
+            joined = true;
+        }
+        return problem;
     }
 
     @Override

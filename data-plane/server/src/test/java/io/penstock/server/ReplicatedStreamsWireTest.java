@@ -79,6 +79,7 @@ class ReplicatedStreamsWireTest {
                 .atMost(TestingNodes.PATIENCE)
                 .until(() -> nodes.node(2).get("healthz?account=A&stream=L").statusCode() == 200
                         && directGet(2, "L", "").equals("one"));
+        awaitJoined(2);
         nodes.kill(0);
         nodes.kill(1);
         Awaitility.await("no leader")
@@ -95,7 +96,11 @@ class ReplicatedStreamsWireTest {
         assertThat(staleList(2, "a")).contains("\"name\":\"L\"");
         assertThat(staleList(2, "b")).contains("\"total\":0").doesNotContain("raft_group");
         nodes.assertRefused(Duration.ofSeconds(2), "L.1", 2);
+        assertThat(nodes.node(2).get("healthz?joined=1").statusCode())
+                .as("a node that had joined stays ready without a quorum")
+                .isEqualTo(200);
         nodes.start(0);
+        awaitJoined(0);
         nodes.awaitAcknowledged("two go on", 2, "L.1", "two");
         JsonNode replicas = nodes.info(2, "L").path("cluster").path("replicas");
         assertThat(replicas.valueStream()
@@ -107,6 +112,24 @@ class ReplicatedStreamsWireTest {
         nodes.start(1);
         nodes.awaitWhole(2, "L", 3);
         nodes.awaitShown(0, List.of("one"), "stream", "get", "L", "1");
+    }
+
+    @Test
+    void aNodeThatFindsNoClusterIsAliveButHasNotJoined(@TempDir Path apart) throws Exception {
+        try (TestingNodes lone = new TestingNodes(apart, 3, null, null)) {
+            lone.start(0);
+            lone.node(0).ports();
+
+            assertThat(lone.node(0).get("healthz?js-server-only=1").statusCode())
+                    .isEqualTo(200);
+            assertThat(lone.node(0).get("healthz?joined=1").statusCode()).isEqualTo(503);
+        }
+    }
+
+    private static void awaitJoined(int node) {
+        Awaitility.await("n" + node + " has joined")
+                .atMost(TestingNodes.PATIENCE)
+                .until(() -> nodes.node(node).get("healthz?joined=1").statusCode() == 200);
     }
 
     /** The nodes let clients without a name in as user {@code a}. */

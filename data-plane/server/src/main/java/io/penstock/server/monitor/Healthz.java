@@ -63,6 +63,10 @@ final class Healthz {
             return source.options().jetStream() == null ? named(account, stream, consumer) : null;
         }
         JetStreamSource jetStream = source.jetStream();
+        if (jetStream != null && query.flag("joined", "joined")) {
+            String reason = jetStream.notJoined();
+            return reason == null ? null : new Failure(UNAVAILABLE, "JETSTREAM", "", "", "", reason);
+        }
         String problem = jetStream == null ? "JetStream is not available" : jetStream.problem();
         if (problem != null) {
             return new Failure(UNAVAILABLE, "JETSTREAM", "", "", "", problem);

@@ -24,6 +24,9 @@ public interface JetStreamSource {
     /** What stops JetStream from serving, or null. */
     String problem();
 
+    /** Why this node has not taken its place in the cluster since it started, or null once it has. */
+    String notJoined();
+
     /** What is wrong with the first stream that does not work, or null. */
     String failedStream();
 
