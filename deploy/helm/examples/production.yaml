@@ -1,0 +1,42 @@
+# Three zones with cert-manager, an ingress controller for the console, a TCP load balancer for NATS, and backups to S3.
+images:
+  registry: registry.example.com
+tls:
+  certManager:
+    internalIssuer: {kind: Issuer, name: penstock-ca}
+    publicIssuer: {kind: ClusterIssuer, name: letsencrypt}
+trustedProxies: [10.20.0.0/24]
+console:
+  host: console.example.com
+  ingress:
+    className: haproxy
+    annotations: {haproxy.org/server-ssl: "true"}
+client:
+  host: nats.example.com
+  # The load balancer must send the header; its provider names the annotation for that.
+  proxyProtocol: true
+websocket:
+  host: ws.example.com
+  proxyProtocol: true
+database:
+  host: db.example.com
+keycloak:
+  url: https://login.example.com
+mail:
+  host: smtp.example.com
+  user: penstock
+  from: Penstock <hello@example.com>
+broker:
+  storage: {size: 200Gi, className: zonal}
+backup:
+  enabled: true
+  location: s3://example-backups/penstock
+  s3: {region: eu-central-1}
+networkPolicy:
+  metricsFrom:
+    - namespaceSelector:
+        matchLabels: {kubernetes.io/metadata.name: monitoring}
+monitoring:
+  podMonitor: {enabled: true}
+  rules: {enabled: true}
+  dashboards: {enabled: true}

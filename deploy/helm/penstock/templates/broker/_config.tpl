@@ -1,0 +1,118 @@
+{{/* A node's configuration. Its checksum rolls the pods, so the list of routes is kept in a file of its own. */}}
+{{- define "penstock.nodeConf" -}}
+{{- $broker := .Values.broker -}}
+{{- $public := `cert_file: "/etc/penstock/public/tls.crt", key_file: "/etc/penstock/public/tls.key"` -}}
+{{- $internal := `cert_file: "/etc/penstock/tls/tls.crt", key_file: "/etc/penstock/tls/tls.key"` -}}
+production: {{ .Values.production }}
+server_name: $SERVER_NAME
+listen: "0.0.0.0:4222"
+https: "0.0.0.0:8222"
+lame_duck_grace_period: "{{ $broker.lameDuck.graceSeconds }}s"
+lame_duck_duration: "{{ $broker.lameDuck.durationSeconds }}s"
+ping_interval: "{{ $broker.pingIntervalSeconds }}s"
+
+# Tenants get the first certificate. The services ask for the second by its name.
+tls {
+  certs: [
+    { {{ $public }} }
+    { {{ $internal }} }
+  ]
+  timeout: {{ $broker.tlsTimeoutSeconds }}
+}
+{{- if .Values.websocket.enabled }}
+
+websocket {
+  listen: "0.0.0.0:9222"
+  tls { {{ $public }}, timeout: {{ $broker.tlsTimeoutSeconds }} }
+  compression: true
+  {{- if and .Values.websocket.ingress.enabled .Values.trustedProxies }}
+  trusted_proxies: {{ toJson .Values.trustedProxies }}
+  {{- end }}
+}
+{{- end }}
+{{- if .Values.leafnodes.enabled }}
+
+leafnodes {
+  listen: "0.0.0.0:7422"
+  tls { {{ $public }}, timeout: {{ $broker.tlsTimeoutSeconds }} }
+  no_advertise: true
+}
+{{- end }}
+{{- $proxied := list }}
+{{- range $name, $port := include "penstock.listeners" . | fromYaml }}
+{{- if (get $.Values $name).proxyProtocol }}
+{{- $proxied = append $proxied $name }}
+{{- end }}
+{{- end }}
+{{- with $proxied }}
+
+proxy_protocol { trusted: {{ toJson $.Values.trustedProxies }}, listeners: {{ toJson . }} }
+{{- end }}
+
+jetstream {
+  store_dir: "/var/lib/penstock/store"
+  domain: {{ $broker.jetstream.domain | quote }}
+  {{- if $broker.zones.required }}
+  unique_tag: "az:"
+  {{- end }}
+  {{- with $broker.jetstream.maxFile }}
+  max_file: {{ . }}
+  {{- end }}
+  {{- with $broker.jetstream.maxMemory }}
+  max_mem: {{ . }}
+  {{- end }}
+  {{- if $broker.jetstream.encrypted }}
+  key: $STORE_KEY
+  {{- end }}
+  {{- if $broker.jetstream.previousKey }}
+  prev_key: $STORE_KEY_PREVIOUS
+  {{- end }}
+  {{- with $broker.jetstream.extraConfig }}
+  {{- . | trim | nindent 2 }}
+  {{- end }}
+}
+{{- if gt (int $broker.replicas) 1 }}
+
+cluster {
+  name: {{ $broker.clusterName | quote }}
+  listen: "0.0.0.0:6222"
+  peer_listen: "0.0.0.0:6322"
+  advertise: $ROUTE_ADDRESS
+  no_advertise: true
+  authorization { user: route, password: $CLUSTER_PASSWORD, timeout: {{ $broker.tlsTimeoutSeconds }} }
+  tls { {{ $internal }}, ca_file: "{{ include "penstock.caFile" . }}", timeout: {{ $broker.tlsTimeoutSeconds }} }
+  include "routes.conf"
+}
+{{- end }}
+
+resolver { type: full, dir: "/var/lib/penstock/accounts", allow_delete: true }
+watch_operator: true
+
+# The init containers write these.
+{{- if $broker.zones.required }}
+include "/var/lib/penstock/zone.conf"
+{{- end }}
+include "/var/lib/penstock/trust/operator.conf"
+{{- if .Values.billing.enabled }}
+include "/var/lib/penstock/trust/metering.conf"
+{{- end }}
+{{- with $broker.extraConfig }}
+
+{{ trim . }}
+{{- end }}
+{{- end }}
+
+{{/* What the claim template was made with. Kubernetes refuses to change it. */}}
+{{- define "penstock.storage" -}}
+{{- list .Values.broker.storage.size .Values.broker.storage.className | compact | join " of the class " -}}
+{{- end }}
+
+{{/* A container of penstock-admin that writes to the node's volume. */}}
+{{- define "penstock.helper" -}}
+{{ include "penstock.container" (list $ "admin") }}
+resources:
+  {{- toYaml .Values.broker.helperResources | nindent 2 }}
+volumeMounts:
+  - {name: data, mountPath: /var/lib/penstock}
+  {{- include "penstock.mounts" (list $ "broker") | nindent 2 }}
+{{- end }}

@@ -1,0 +1,93 @@
+{{- range include "penstock.services" . | fromJsonArray }}
+{{- $self := list $ . }}
+{{- $own := get $.Values (include "penstock.key" $self) }}
+{{- $settings := merge (include (printf "penstock.settings.%s" .) $ | fromYaml) (include "penstock.settings.common" $self | fromYaml) }}
+{{- with $settings.Error }}{{ fail . }}{{ end }}
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata:
+  {{- include "penstock.metadata" $self | nindent 2 }}
+spec:
+  replicas: {{ $own.replicas }}
+  strategy:
+    rollingUpdate: {maxUnavailable: 0, maxSurge: 1}
+  selector:
+    matchLabels:
+      {{- include "penstock.selector" $self | nindent 6 }}
+  template:
+    metadata:
+      {{- include "penstock.podMetadata" $self | nindent 6 }}
+    spec:
+      {{- include "penstock.pod" $self | nindent 6 }}
+      topologySpreadConstraints:
+        # A lost zone's Nodes are tainted, so its replicas may be replaced in the other zones.
+        - topologyKey: {{ $.Values.broker.zones.label }}
+          maxSkew: 1
+          whenUnsatisfiable: {{ ternary "DoNotSchedule" "ScheduleAnyway" $.Values.broker.zones.required }}
+          nodeTaintsPolicy: Honor
+          matchLabelKeys: [pod-template-hash]
+          labelSelector:
+            matchLabels:
+              {{- include "penstock.selector" $self | nindent 14 }}
+      containers:
+        - name: {{ . }}
+          {{- include "penstock.container" $self | nindent 10 }}
+          env:
+            {{- include "penstock.env" $settings.values | trim | nindent 12 }}
+            {{- range $settings.cleared }}
+            - {name: {{ . }}, value: ""}
+            {{- end }}
+            {{- include "penstock.secretEnv" (list $ $settings.secrets) | trim | nindent 12 }}
+            {{- include "penstock.extraEnv" $self | nindent 12 }}
+          ports:
+            - {name: https, containerPort: {{ include "penstock.port" $self }}}
+            - {name: metrics, containerPort: {{ include "penstock.metricsPort" $self }}}
+          # Migrations run before the listener opens, so the start may take half an hour.
+          startupProbe:
+            httpGet: {scheme: HTTPS, port: metrics, path: /q/health/live}
+            periodSeconds: 2
+            timeoutSeconds: 5
+            failureThreshold: 900
+          livenessProbe:
+            httpGet: {scheme: HTTPS, port: metrics, path: /q/health/live}
+            periodSeconds: 20
+            timeoutSeconds: 10
+            failureThreshold: 3
+          readinessProbe:
+            httpGet: {scheme: HTTPS, port: metrics, path: /q/health/ready}
+            periodSeconds: 5
+            timeoutSeconds: 10
+            failureThreshold: 3
+          lifecycle:
+            # Requests still arrive until every proxy has learnt that the pod is going.
+            preStop:
+              sleep: {seconds: 10}
+          resources:
+            {{- toYaml $own.resources | nindent 12 }}
+          volumeMounts:
+            - {name: tls, mountPath: /etc/penstock/tls, readOnly: true}
+            {{- if $settings.keyFile }}
+            - {name: keys, mountPath: /etc/penstock/keys, readOnly: true}
+            {{- end }}
+            {{- if $settings.catalog }}
+            - {name: catalog, mountPath: /etc/penstock/catalog, readOnly: true}
+            {{- end }}
+            {{- include "penstock.mounts" $self | nindent 12 }}
+      volumes:
+        {{- include "penstock.tlsVolume" (list "tls" (include "penstock.tlsSecret" $self)) | nindent 8 }}
+        {{- with $settings.keyFile }}
+        - name: keys
+          secret:
+            secretName: {{ $.Values.secret | quote }}
+            defaultMode: 288 # 0440
+            items:
+              - {key: {{ . }}, path: {{ . }}}
+        {{- end }}
+        {{- with $settings.catalog }}
+        - name: catalog
+          configMap:
+            name: {{ . | quote }}
+        {{- end }}
+        {{- include "penstock.volumes" $self | nindent 8 }}
+{{- end }}

@@ -1,0 +1,222 @@
+# docs/operations/kubernetes.md explains the installation. Values marked "required" have no default.
+
+# Demands three zones, two replicas of each service and verified TLS on every hop. False is for a trial.
+production: true
+fullnameOverride: ""
+clusterDomain: cluster.local
+
+# The Secret with the passwords and shared secrets. The chart never holds or makes one.
+secret: penstock-secrets
+
+images:
+  # Such as registry.example.com/mirror.
+  registry: ""
+  # Default: the chart's appVersion. An image's own tag or digest wins.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+  broker: {repository: penstock/broker, tag: "", digest: ""}
+  accountService: {repository: penstock/account-service, tag: "", digest: ""}
+  controlPlane: {repository: penstock/control-plane, tag: "", digest: ""}
+  billing: {repository: penstock/billing, tag: "", digest: ""}
+  admin: {repository: penstock/admin, tag: "", digest: ""}
+
+tls:
+  # The authorities of the nodes, the services and PostgreSQL, as one PEM bundle.
+  ca: {secret: penstock-ca, key: ca.crt}
+  # The services also trust the public authorities, as Keycloak and the mail server usually need.
+  systemAuthorities: true
+  # Secrets of the type kubernetes.io/tls. Default: FULLNAME-public-tls, FULLNAME-control-plane-tls and so on.
+  secrets: {public: "", controlPlane: "", broker: "", accountService: "", billing: ""}
+  # With an issuerRef such as {kind: ClusterIssuer, name: internal}, cert-manager makes and renews those Secrets.
+  certManager:
+    internalIssuer: {}
+    publicIssuer: {}
+
+# Networks of the ingress controller and the load balancers. Only they may state a client's address.
+trustedProxies: []
+
+# The console and the REST API: behind an Ingress, or else behind a Service of their own.
+console:
+  host: "" # required
+  port: 443
+  ingress: {enabled: true, className: "", annotations: {}}
+  # Also takes nodePort, loadBalancerClass and loadBalancerSourceRanges, as do the Services below.
+  service: {type: LoadBalancer, externalTrafficPolicy: Local, annotations: {}}
+  proxyProtocol: false
+
+# NATS clients.
+client:
+  host: "" # required
+  port: 4222
+  service: {type: LoadBalancer, externalTrafficPolicy: Local, annotations: {}}
+  proxyProtocol: false
+
+websocket:
+  enabled: true
+  host: "" # required: the Service or Ingress has an address of its own
+  port: 443
+  ingress: {enabled: false, className: "", annotations: {}}
+  service: {type: LoadBalancer, externalTrafficPolicy: Local, annotations: {}}
+  proxyProtocol: false
+
+# Tenants' edge sites.
+leafnodes:
+  enabled: false
+  host: "" # required when enabled
+  port: 7422
+  service: {type: LoadBalancer, externalTrafficPolicy: Local, annotations: {}}
+  proxyProtocol: false
+
+database:
+  host: "" # required
+  port: 5432
+  sslMode: verify-full
+  names: {accountService: account_service, controlPlane: control_plane, billing: billing, keycloak: keycloak}
+
+keycloak:
+  url: "" # required, such as https://login.example.com
+
+mail:
+  host: "" # required
+  port: 587
+  # starttls, implicit or none.
+  tls: starttls
+  # With a user, the Secret needs the key mail-password.
+  user: ""
+  from: "" # required
+
+keys:
+  # Who holds the key that wraps the signing keys in the database: secret (its key wrapping-key) or transit.
+  wrapping: secret
+  # Vault or OpenBao. The token is the Secret's key transit-token, unless tokenFile names a file of an agent.
+  transit: {url: "", mount: transit, key: penstock, namespace: "", tokenFile: ""}
+
+# Every workload below also takes nodeSelector, tolerations, affinity and priorityClassName, and podLabels,
+# podAnnotations, extraEnv, extraVolumes and extraVolumeMounts.
+broker:
+  replicas: 3
+  # Set it for one upgrade, after the nodes that go have been drained and removed.
+  allowFewerReplicas: false
+  clusterName: penstock
+  zones:
+    # Spreads the nodes over at least three zones, and a stream's replicas over different ones.
+    required: true
+    label: topology.kubernetes.io/zone
+    # Lets the init container read its Node. Not needed where Kubernetes copies the zone label to pods.
+    readNode: true
+  storage: {size: 100Gi, className: ""}
+  resources:
+    requests: {cpu: "2", memory: 4Gi}
+    limits: {memory: 4Gi}
+  # Of the init containers, and of the sidecar that follows changes of the operator's signing keys.
+  helperResources:
+    requests: {cpu: 10m, memory: 128Mi}
+    limits: {memory: 256Mi}
+  jetstream:
+    domain: penstock
+    # Such as 70GB. Defaults: 3/4 of the volume as it is at the node's start, and a share of the memory.
+    maxFile: ""
+    maxMemory: ""
+    # Encrypts a new store with the Secret's key store-key; previousKey also reads store-key-previous.
+    encrypted: false
+    previousKey: false
+    extraConfig: ""
+  lameDuck: {graceSeconds: 10, durationSeconds: 30}
+  # How long a rolling update waits after a node is back, so that it catches up before the next one stops.
+  minReadySeconds: 30
+  # Keep it below the load balancer's idle time-out.
+  pingIntervalSeconds: 30
+  tlsTimeoutSeconds: 5
+  javaOptions: ""
+  # Appended to the nodes' configuration. A key that the chart also writes is replaced whole.
+  extraConfig: ""
+
+accountService:
+  replicas: 3
+  resources:
+    requests: {cpu: 250m, memory: 768Mi}
+    limits: {memory: 768Mi}
+  javaOptions: ""
+
+controlPlane:
+  replicas: 3
+  resources:
+    requests: {cpu: 500m, memory: 1Gi}
+    limits: {memory: 1Gi}
+  javaOptions: ""
+  # Public ranges of your own, which tenants' webhooks and identity providers must not point to.
+  deniedNetworks: []
+
+billing:
+  enabled: true
+  replicas: 3
+  resources:
+    requests: {cpu: 250m, memory: 768Mi}
+    limits: {memory: 768Mi}
+  javaOptions: ""
+  # A ConfigMap with the key plans.yaml. Default: the catalogue that is shipped.
+  catalogConfigMap: ""
+  # Reads stripe-secret-key and stripe-webhook-secret from the Secret.
+  stripe: false
+
+# The hook that creates Keycloak's realm, or brings it to this release's state, before each install and upgrade.
+realm:
+  enabled: true
+  adminUser: admin
+  resources:
+    requests: {cpu: 100m, memory: 256Mi}
+    limits: {memory: 256Mi}
+
+backup:
+  enabled: false
+  # In UTC.
+  schedule: "17 2 * * *"
+  suspend: false
+  keep: 7
+  deadlineSeconds: 21600
+  # Either s3://bucket/prefix, or the name of a PersistentVolumeClaim.
+  location: ""
+  claim: ""
+  s3: {endpoint: "", region: ""}
+  databaseUser: penstock_backup
+  # Whether Keycloak's database is on the same server and belongs in the backup.
+  keycloak: true
+  serviceAccountName: ""
+  # Only for `helm template`: renders the Job that restores the backup of this id, or `latest`, as a superuser.
+  restore: {name: "", databaseUser: postgres}
+  resources:
+    requests: {cpu: 250m, memory: 512Mi}
+    limits: {memory: 512Mi}
+
+podSecurityContext:
+  runAsNonRoot: true
+  runAsUser: 10001
+  runAsGroup: 10001
+  fsGroup: 10001
+  fsGroupChangePolicy: OnRootMismatch
+  seccompProfile: {type: RuntimeDefault}
+
+networkPolicy:
+  enabled: true
+  # NetworkPolicy peers that may reach the console and the nodes' public ports. Default: everybody.
+  tenantsFrom: []
+  # Peers that may read metrics and the nodes' monitoring pages. Default: nobody.
+  metricsFrom: []
+  # Egress rules. A workload that has any may reach only DNS, the chart's pods that it calls, and what they allow.
+  egress: {broker: [], accountService: [], controlPlane: [], billing: [], backup: []}
+
+monitoring:
+  # For the PodMonitors and the PrometheusRule, where Prometheus selects them by label.
+  labels: {}
+  podMonitor:
+    enabled: false
+    interval: 30s
+    # True if the console's certificate is from tls.ca, not from a public authority.
+    consoleUsesCa: false
+  rules: {enabled: false}
+  dashboards:
+    enabled: false
+    labels: {grafana_dashboard: "1"}
+  # An OTLP/HTTP collector for the services' traces.
+  traces: {endpoint: "", ratio: 0.1}

@@ -1,0 +1,274 @@
+// The Helm chart against a real API server, controller manager and scheduler, with the profile `restricted` enforced.
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '@playwright/test';
+import { root } from '../support/stack.ts';
+import {
+  api,
+  apply,
+  CHART,
+  CORE,
+  forget,
+  helm,
+  kubectl,
+  list,
+  NAMESPACE,
+  pods,
+  release,
+  report,
+  startCluster,
+  zoneOf,
+  ZONES,
+} from './kubernetes/cluster.ts';
+import { component, isReady, type Labels, type Named, type Pod, portOf, selects } from './kubernetes/objects.ts';
+
+const EXAMPLE = join(CHART, '..', 'examples', 'production.yaml');
+const NO_WAIT = { broker: { minReadySeconds: 0 } };
+const ALL_OPTIONS = {
+  images: { pullSecrets: ['registry'], broker: { digest: `sha256:${'0'.repeat(64)}` } },
+  console: {
+    ingress: { enabled: false },
+    proxyProtocol: true,
+    service: { loadBalancerSourceRanges: ['192.0.2.0/24'] },
+  },
+  websocket: { ingress: { enabled: true }, proxyProtocol: false },
+  leafnodes: { enabled: true, host: 'leaf.example.com', service: { type: 'NodePort', nodePort: 30422 } },
+  keys: { wrapping: 'transit', transit: { url: 'https://vault.example.com:8200' } },
+  broker: {
+    jetstream: { encrypted: true, previousKey: true, maxFile: '70GB' },
+    ...{ podLabels: { team: 'messaging' }, podAnnotations: { note: 'a: b' }, nodeSelector: { disk: 'ssd' } },
+    ...{ extraEnv: [{ name: 'TZ', value: 'UTC' }], tolerations: [{ key: 'brokers', operator: 'Exists' }] },
+    ...{ extraVolumes: [{ name: 'more', emptyDir: {} }], extraVolumeMounts: [{ name: 'more', mountPath: '/more' }] },
+  },
+  billing: { stripe: true, catalogConfigMap: 'plans' },
+  backup: { location: '', claim: 'backups', restore: { name: 'latest' } },
+  networkPolicy: {
+    egress: { accountService: [{ ports: [{ port: 5432 }] }] },
+    tenantsFrom: [{ ipBlock: { cidr: '192.0.2.0/24' } }],
+  },
+  monitoring: { labels: { release: 'prometheus' }, traces: { endpoint: 'http://collector:4318' } },
+};
+const TRIAL = {
+  production: false,
+  broker: { replicas: 1, zones: { required: false } },
+  ...{ accountService: { replicas: 1 }, controlPlane: { replicas: 1 } },
+  ...{ billing: { enabled: false }, websocket: { enabled: false } },
+};
+
+test.describe.configure({ mode: 'serial' });
+
+function definition(group: string, kind: string): object {
+  const plural = `${kind.toLowerCase()}s`;
+  const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
+  return {
+    ...{
+      apiVersion: 'apiextensions.k8s.io/v1',
+      kind: 'CustomResourceDefinition',
+      metadata: { name: `${plural}.${group}` },
+    },
+    spec: {
+      group,
+      scope: 'Namespaced',
+      names: { kind, plural },
+      versions: [{ name: 'v1', served: true, storage: true, schema }],
+    },
+  };
+}
+
+/** Lets the pods of jobs succeed, and leaves the others as they are. */
+async function finishJobs(): Promise<void> {
+  for (const pod of await pods()) {
+    if (pod.spec.nodeName && pod.spec.restartPolicy === 'Never') await report(pod, 'Succeeded', false);
+  }
+}
+
+/** Calls every bound pod ready, and lets deleted ones go, until the condition holds. */
+async function pretendUntil(condition: (all: Pod[]) => boolean): Promise<void> {
+  const step = async () => {
+    const all = (await pods()).filter((pod) => pod.spec.restartPolicy === 'Always');
+    for (const pod of all) {
+      if (pod.metadata.deletionTimestamp) await forget(pod);
+      else if (pod.spec.nodeName) await report(pod, 'Running', true);
+    }
+    return condition(all);
+  };
+  await expect.poll(step, { timeout: 300_000, intervals: [300] }).toBe(true);
+}
+
+function upgrade(...values: object[]) {
+  return release(finishJobs, EXAMPLE, NO_WAIT, ...values);
+}
+
+async function mustUpgrade(...values: object[]): Promise<string> {
+  const { ok, output } = await upgrade(...values);
+  expect(ok, output).toBe(true);
+  expect(output).not.toMatch(/PodSecurity|unknown field/);
+  return output;
+}
+
+async function zonesOf(name: string): Promise<string[]> {
+  return (await pods(name)).map(zoneOf).sort();
+}
+
+test.beforeAll(async () => {
+  await startCluster();
+  // These accept any content: the operators' own definitions are not at hand.
+  const monitoring = ['PodMonitor', 'PrometheusRule'].map((kind) => definition('monitoring.coreos.com', kind));
+  apply(definition('cert-manager.io', 'Certificate'), ...monitoring);
+  kubectl(['wait', '--for=condition=Established', 'crd', '--all']);
+});
+
+test('the chart passes lint, and the API server accepts each set of options', async () => {
+  for (const values of [{}, ALL_OPTIONS, TRIAL]) {
+    const lint = await helm(['lint', '--strict', CHART, '--kube-version=1.34.0'], EXAMPLE, values);
+    expect(lint.ok, lint.output).toBe(true);
+    const { ok, output } = await helm(['template', 'other', CHART, '--kube-version=1.34.0'], EXAMPLE, values);
+    expect(ok, output).toBe(true);
+    // Pod Security only warns of a workload's template.
+    kubectl(['apply', '--dry-run=server', '--validate=strict', '--warnings-as-errors', '-f', '-'], output);
+  }
+});
+
+test('wrong values are refused by name', async () => {
+  const refusals: [object, RegExp][] = [
+    [{ broker: { replica: 5 } }, /additional properties 'replica' not allowed/],
+    [{ console: { host: 'https://console.example.com' } }, /\/console\/host/],
+    [{ trustedProxies: ['0.0.0.0/0'] }, /\/trustedProxies\/0/],
+    [{ broker: { storage: { size: '100 GB' } } }, /\/broker\/storage\/size/],
+    [{ broker: { lameDuck: { durationSeconds: 10 } } }, /\/broker\/lameDuck\/durationSeconds/],
+    [{ billing: { resources: { limits: { memory: '512m' } } } }, /\/billing\/resources\/limits\/memory/],
+    [
+      { controlPlane: { replicas: 1 }, billing: { replicas: 1 } },
+      /controlPlane.replicas must be 2 or more.*billing.replicas/s,
+    ],
+    [{ broker: { replicas: 2 } }, /broker.replicas must be 3 or more/],
+    [{ database: { sslMode: 'require' } }, /database.sslMode must be verify-full/],
+    [{ keycloak: { url: 'http://login.example.com' } }, /keycloak.url must begin with https/],
+    [{ trustedProxies: [] }, /client.proxyProtocol needs/],
+    [{ console: { proxyProtocol: true } }, /console.proxyProtocol needs console.ingress.enabled=false/],
+    [{ leafnodes: { enabled: true } }, /leafnodes.host is required/],
+    [{ keys: { wrapping: 'transit' } }, /needs keys.transit.url/],
+    [{ backup: { claim: 'backups' } }, /exactly one of backup.location and backup.claim/],
+    [{ networkPolicy: { metricsFrom: [] } }, /needs Prometheus in networkPolicy.metricsFrom/],
+  ];
+  for (const [values, reason] of refusals) {
+    const { ok, output } = await helm(['template', 'penstock', CHART, '--kube-version=1.34.0'], EXAMPLE, values);
+    expect(ok, JSON.stringify(values)).toBe(false);
+    expect(output).toMatch(reason);
+  }
+});
+
+test('it installs, and its pods are admitted and spread over the zones', async () => {
+  await expect(() => kubectl(['get', 'serviceaccount', 'default'])).toPass({ timeout: 120_000 });
+  expect(() => kubectl(['run', 'unrestricted', '--image=none'])).toThrow(/violates PodSecurity "restricted/);
+
+  expect(await mustUpgrade()).toContain('Then sign up at https://console.example.com/signup');
+  await pretendUntil((all) => all.filter(isReady).length === 12);
+  for (const name of ['broker', 'account-service', 'control-plane', 'billing'])
+    expect(await zonesOf(name), name).toEqual(ZONES);
+  kubectl(['create', 'job', 'first-backup', '--from=cronjob/penstock-backup']);
+  await expect.poll(async () => (await pods('backup')).length).toBe(1);
+
+  const dashboards = await list<Named>(`${CORE}/configmaps?labelSelector=grafana_dashboard`);
+  expect(dashboards).toHaveLength(readdirSync(join(root, 'deploy', 'monitoring', 'dashboards')).length);
+  expect(kubectl(['get', 'prometheusrule', 'penstock-alerts', '-o', 'jsonpath={..alert}'])).toContain('Penstock');
+});
+
+interface Policy {
+  spec: {
+    podSelector: { matchLabels: Labels };
+    ingress?: { from?: { podSelector?: { matchLabels: Labels } }[]; ports: { port: string | number }[] }[];
+  };
+}
+
+test('the network policies admit the calls between the pods, and of strangers only the public ports', async () => {
+  const policies = await list<Policy>(`/apis/networking.k8s.io/v1/namespaces/${NAMESPACE}/networkpolicies`);
+  const all = [...new Map((await pods()).map((pod) => [component(pod), pod])).values()];
+  const stranger = { metadata: { name: 'stranger', uid: '', labels: {} } };
+  const reachable = (from: Named) =>
+    all.flatMap((to) => {
+      const own = policies.filter(({ spec }) => selects(spec.podSelector.matchLabels, to));
+      expect(own, component(to)).toHaveLength(1);
+      return (own[0]?.spec.ingress ?? [])
+        .filter(
+          (rule) =>
+            !rule.from || rule.from.some((peer) => peer.podSelector && selects(peer.podSelector.matchLabels, from)),
+        )
+        .flatMap((rule) => rule.ports.map(({ port }) => `${component(to)}:${portOf(to, port)}`));
+    });
+  const open = reachable(stranger).sort();
+  expect(open).toEqual(['broker:4222', 'broker:9222', 'control-plane:8080']);
+  const more = all.map((pod) => [
+    component(pod),
+    reachable(pod)
+      .filter((port) => !open.includes(port))
+      .sort(),
+  ]);
+  expect(Object.fromEntries(more)).toEqual({
+    broker: ['account-service:8081', 'broker:6222', 'broker:6322'],
+    'account-service': [],
+    'control-plane': ['account-service:8081', 'billing:8082'],
+    billing: ['account-service:8081'],
+    backup: ['account-service:8081'],
+  });
+});
+
+test('an upgrade takes one node at a time, and no other can be evicted meanwhile', async () => {
+  await mustUpgrade({ images: { tag: 'next' } });
+  await expect.poll(async () => (await pods('broker')).filter(isReady).length).toBe(2);
+  const budget = ['get', 'pdb', 'penstock-broker', '-o', 'jsonpath={.status.disruptionsAllowed}'];
+  await expect.poll(() => kubectl(budget)).toBe('0');
+  const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name: 'penstock-broker-0' } };
+  await expect(api('POST', `${CORE}/pods/penstock-broker-0/eviction`, eviction)).rejects.toThrow(/disruption budget/);
+
+  await pretendUntil((all) => {
+    expect(all.filter((pod) => component(pod) === 'broker' && isReady(pod)).length).toBeGreaterThanOrEqual(2);
+    return all.length === 12 && all.every((pod) => isReady(pod) && pod.spec.containers[0].image.endsWith(':next'));
+  });
+  for (const name of ['broker', 'account-service', 'control-plane', 'billing'])
+    expect(await zonesOf(name), name).toEqual(ZONES);
+});
+
+test('a larger volume is refused before anything changes, and taken after the documented steps', async () => {
+  const larger = { images: { tag: 'next' }, broker: { storage: { size: '300Gi' } } };
+  const uids = async () => (await pods('broker')).map((pod) => pod.metadata.uid);
+  const before = await uids();
+  const refused = await upgrade(larger, { broker: { jetstream: { maxFile: '250GB' } } });
+  expect(refused.output).toContain('broker.storage cannot change from 200Gi');
+  expect(kubectl(['get', 'configmap', 'penstock-broker', '-o', 'yaml'])).not.toContain('250GB');
+
+  for (const node of [0, 1, 2]) {
+    kubectl([
+      'patch',
+      'pvc',
+      `data-penstock-broker-${node}`,
+      '-p',
+      '{"spec":{"resources":{"requests":{"storage":"300Gi"}}}}',
+    ]);
+  }
+  kubectl(['delete', 'statefulset', 'penstock-broker', '--cascade=orphan']);
+  await mustUpgrade(larger);
+  kubectl(['rollout', 'status', 'statefulset/penstock-broker', '--timeout=2m']);
+  expect(await uids()).toEqual(before);
+});
+
+test('nodes are added without restarting the others, and are not taken away by accident', async () => {
+  const current = { images: { tag: 'next' }, broker: { storage: { size: '300Gi' } } };
+  const before = (await pods('broker')).map((pod) => pod.metadata.uid);
+  await mustUpgrade(current, { broker: { replicas: 6 } });
+  await pretendUntil((all) => all.filter((pod) => component(pod) === 'broker' && isReady(pod)).length === 6);
+  kubectl(['rollout', 'status', 'statefulset/penstock-broker', '--timeout=2m']);
+  expect(await zonesOf('broker')).toEqual([...ZONES, ...ZONES].sort());
+  expect((await pods('broker')).map((pod) => pod.metadata.uid).slice(0, 3)).toEqual(before);
+
+  expect((await upgrade(current)).output).toContain('broker.replicas would fall from 6');
+  await mustUpgrade(current, { broker: { allowFewerReplicas: true } });
+});
+
+test('uninstalling keeps the volumes', async () => {
+  const { ok, output } = await helm(['uninstall', 'penstock']);
+  expect(ok, output).toBe(true);
+  await pretendUntil((all) => all.length === 0);
+  const claims = await list<Named>(`${CORE}/persistentvolumeclaims`);
+  expect(claims.filter((claim) => !claim.metadata.deletionTimestamp)).toHaveLength(6);
+});

@@ -1,0 +1,86 @@
+// Commands, daemons and certificates in the namespaces that deploy/tests/kubernetes.sh makes.
+import { execFileSync, spawn } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+
+/** A path in the proof's folder, whose parent exists. */
+export function inHome(...parts: string[]): string {
+  const home = process.env.PENSTOCK_KUBERNETES_HOME;
+  if (!home) throw new Error('run this proof by ./penstock test deploy:chart or deploy:zones');
+  const path = join(home, ...parts);
+  mkdirSync(dirname(path), { recursive: true });
+  return path;
+}
+
+export function run(program: string, args: string[], input = ''): string {
+  return execFileSync(program, args, { encoding: 'utf8', input, stdio: 'pipe', maxBuffer: 64 << 20 });
+}
+
+/** Runs a command whose arguments contain no spaces. */
+export function sh(command: string): string {
+  const [program = '', ...args] = command.split(' ');
+  return run(program, args);
+}
+
+/** Starts a process that outlives the test, with its output in logs/NAME.log. Returns its id. */
+export function detach(name: string, [program = '', ...args]: string[], env: object = {}): number {
+  const log = openSync(inHome('logs', `${name}.log`), 'a');
+  const child = spawn(program, args, { detached: true, stdio: ['ignore', log, log], env: { ...process.env, ...env } });
+  closeSync(log);
+  child.unref();
+  if (child.pid === undefined) throw new Error(`${program} could not be started`);
+  return child.pid;
+}
+
+/** Starts a process unless an earlier run has left it running. */
+export function daemon(name: string, command: string[], env: object = {}): void {
+  const file = inHome('pids', name);
+  if (existsSync(file) && existsSync(`/proc/${readFileSync(file, 'utf8')}`)) return;
+  writeFileSync(file, String(detach(name, command, env)));
+}
+
+/** Does a step unless an earlier run in this folder has finished it. */
+export async function once(step: string, work: () => unknown): Promise<void> {
+  if (existsSync(inHome('done', step))) return;
+  await work();
+  writeFileSync(inHome('done', step), '');
+}
+
+/** A random secret that stays the same for this folder. */
+export function secret(name: string): string {
+  const file = inHome('secrets', name);
+  if (!existsSync(file)) writeFileSync(file, randomBytes(32).toString('base64'));
+  return readFileSync(file, 'utf8');
+}
+
+export interface Certificate {
+  cert: string;
+  key: string;
+}
+
+/** The files of a certificate of the proof's authority for host names or IPv4 addresses. */
+export function certificate(name: string, hosts: string[]): Certificate {
+  const cert = inHome('certificates', `${name}.crt`);
+  const key = inHome('certificates', `${name}.key`);
+  if (!existsSync(cert)) {
+    const names = hosts.map((host) => (/^[\d.]+$/.test(host) ? `IP:${host}` : `DNS:${host}`));
+    run('openssl', [
+      ...'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 7'.split(' '),
+      ...['-subj', `/CN=${name}`, '-CA', inHome('ca.crt'), '-CAkey', inHome('ca.key'), '-keyout', key, '-out', cert],
+      ...['-addext', `subjectAltName=${names.join(',')}`, '-addext', 'basicConstraints=critical,CA:FALSE'],
+      ...['-addext', 'extendedKeyUsage=serverAuth,clientAuth'],
+    ]);
+  }
+  return { cert, key };
+}
+
+export async function answers(url: string): Promise<boolean> {
+  try {
+    const response = await fetch(url, { signal: AbortSignal.timeout(10_000) });
+    await response.arrayBuffer();
+    return response.ok;
+  } catch {
+    return false;
+  }
+}
