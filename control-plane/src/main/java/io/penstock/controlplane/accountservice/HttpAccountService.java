@@ -28,6 +28,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.eclipse.microprofile.faulttolerance.CircuitBreaker;
 import org.eclipse.microprofile.rest.client.ext.ResponseExceptionMapper;
@@ -204,6 +205,9 @@ public class HttpAccountService implements AccountService {
                 if (refusal.problem != null) {
                     throw refusal.problem;
                 }
+            }
+            if (failed instanceof SSLException) {
+                LOG.warnf("account-service cannot be called (%s): %s", why.requestId(), failed.getMessage());
             }
             throw new UncheckedIOException("account-service does not answer", failed);
         }

@@ -5,6 +5,7 @@ import io.penstock.controlplane.problem.ProblemException;
 import io.smallrye.mutiny.Uni;
 import java.io.IOException;
 import java.time.Duration;
+import javax.net.ssl.SSLException;
 
 /** What the clients of account-service and billing have in common. */
 public final class InternalCalls {
@@ -29,7 +30,18 @@ public final class InternalCalls {
             if (Thread.currentThread().isInterrupted()) {
                 throw ProblemException.of(ErrorCode.UNAVAILABLE, "The call was interrupted.");
             }
-            throw new IOException(failed);
+            throw failure(failed);
         }
+    }
+
+    /** The client reports every refused certificate in the same words, and only the innermost cause says why. */
+    private static IOException failure(RuntimeException failed) {
+        boolean tls = false;
+        Throwable innermost = failed;
+        for (Throwable cause = failed; cause != null; cause = cause.getCause()) {
+            tls |= cause instanceof SSLException;
+            innermost = cause;
+        }
+        return tls ? new SSLException("TLS: " + innermost.getMessage(), failed) : new IOException(failed);
     }
 }
