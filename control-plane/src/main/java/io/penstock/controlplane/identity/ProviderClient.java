@@ -1,5 +1,6 @@
 package io.penstock.controlplane.identity;
 
+import io.penstock.support.tls.OutgoingTls;
 import jakarta.inject.Singleton;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -18,15 +19,19 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 class ProviderClient {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
-    private final HttpClient http =
-            HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
+    private final HttpClient http;
     private final String serverUrl;
     private final String credentials;
 
     ProviderClient(
+            OutgoingTls tls,
             @ConfigProperty(name = "quarkus.oidc.auth-server-url") String serverUrl,
             @ConfigProperty(name = "quarkus.oidc.client-id") String clientId,
             @ConfigProperty(name = "quarkus.oidc.credentials.secret") String clientSecret) {
+        this.http = HttpClient.newBuilder()
+                .connectTimeout(CONNECT_TIMEOUT)
+                .sslContext(tls.sslContext())
+                .build();
         this.serverUrl = serverUrl;
         this.credentials = "client_id=" + encode(clientId) + "&client_secret=" + encode(clientSecret);
     }

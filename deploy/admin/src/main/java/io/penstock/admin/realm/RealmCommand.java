@@ -5,6 +5,7 @@ import io.penstock.admin.support.Settings;
 import io.penstock.admin.support.SettingsOptions;
 import io.penstock.admin.support.Trust;
 import io.penstock.protocol.Durations;
+import io.penstock.support.tls.OutgoingTls;
 import java.io.PrintWriter;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
@@ -81,9 +82,14 @@ public final class RealmCommand {
                     controlPlaneUrl == null ? console : Addresses.origin("--control-plane-url", controlPlaneUrl),
                     required(settings, "PENSTOCK_CONSOLE_CLIENT_SECRET"),
                     required(settings, "PENSTOCK_CONTROL_PLANE_CLIENT_SECRET"));
-            HttpClient.Builder client =
-                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(CONNECT_LIMIT);
-            Trust.caFile(settings).map(Apply::trusting).ifPresent(client::sslContext);
+            boolean withSystem = settings.environment("PENSTOCK_TLS_SYSTEM_AUTHORITIES")
+                    .map(Boolean::parseBoolean)
+                    .orElse(false);
+            OutgoingTls tls = OutgoingTls.of(Trust.caFile(settings), withSystem);
+            HttpClient.Builder client = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(CONNECT_LIMIT)
+                    .sslContext(tls.sslContext());
             PrintWriter out = spec.commandLine().getOut();
             try (HttpClient http = client.build()) {
                 AdminApi api = new AdminApi(http, Addresses.keycloak(url), grant(settings));
@@ -91,24 +97,6 @@ public final class RealmCommand {
                 new Realm(api, definition, out::println).apply(themeInstalled || api.hasLoginTheme(Branding.THEME));
             } finally {
                 out.flush();
-            }
-        }
-
-        private static javax.net.ssl.SSLContext trusting(Path file) {
-            try (var in = java.nio.file.Files.newInputStream(file)) {
-                var store = java.security.KeyStore.getInstance("PKCS12");
-                store.load(null, null);
-                for (var one : java.security.cert.CertificateFactory.getInstance("X.509")
-                        .generateCertificates(in)) {
-                    store.setCertificateEntry("ca" + store.size(), one);
-                }
-                var trust = javax.net.ssl.TrustManagerFactory.getInstance("PKIX");
-                trust.init(store);
-                var context = javax.net.ssl.SSLContext.getInstance("TLS");
-                context.init(null, trust.getTrustManagers(), null);
-                return context;
-            } catch (java.io.IOException | java.security.GeneralSecurityException e) {
-                throw new AdminException(file + " holds no usable certificate: " + AdminException.reason(e), e);
             }
         }
 
