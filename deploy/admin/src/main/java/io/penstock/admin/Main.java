@@ -1,13 +1,17 @@
 package io.penstock.admin;
 
+import io.penstock.admin.keys.KeysCommand;
+import io.penstock.admin.kubernetes.ZoneCommand;
+import io.penstock.admin.realm.RealmCommand;
 import io.penstock.admin.support.Commands;
+import io.penstock.admin.trust.TrustCommand;
 import picocli.CommandLine.Command;
 
 /** The entry point of {@code penstock-admin}. */
 @Command(
         name = "penstock-admin",
         description = "Operates a Penstock installation.",
-        subcommands = {})
+        subcommands = {KeysCommand.class, TrustCommand.class, RealmCommand.class, ZoneCommand.class})
 public final class Main {
     private Main() {}
 
