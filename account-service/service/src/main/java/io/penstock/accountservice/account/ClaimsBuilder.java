@@ -11,6 +11,7 @@ import io.penstock.accountservice.store.GroupState;
 import io.penstock.accountservice.store.Groups;
 import io.penstock.accountservice.store.KeyState;
 import io.penstock.accountservice.store.KeyVersionEntity;
+import io.penstock.accountservice.store.RestoreState;
 import io.penstock.accountservice.store.Revocations;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.SigningKey;
@@ -35,6 +36,7 @@ public class ClaimsBuilder {
     private final Specs specs;
     private final KeyVault vault;
     private final OpenRegions regions;
+    private final RestoreState restore;
     private final Clock clock;
 
     ClaimsBuilder(
@@ -44,6 +46,7 @@ public class ClaimsBuilder {
             Specs specs,
             KeyVault vault,
             OpenRegions regions,
+            RestoreState restore,
             Clock clock) {
         this.regions = regions;
         this.accounts = accounts;
@@ -51,6 +54,7 @@ public class ClaimsBuilder {
         this.revocations = revocations;
         this.specs = specs;
         this.vault = vault;
+        this.restore = restore;
         this.clock = clock;
     }
 
@@ -67,7 +71,7 @@ public class ClaimsBuilder {
                                 .map(ValidationResults.Issue::description),
                         results.mistakes().stream())
                 .toList());
-        return regions.withDefault(claims);
+        return restore.inProgress() ? RestoreClaims.of(claims) : regions.withDefault(claims);
     }
 
     /**

@@ -8,6 +8,7 @@ import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.GroupEntity;
 import io.penstock.accountservice.store.Groups;
+import io.penstock.accountservice.store.RestoreState;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.statement.Statement;
@@ -32,16 +33,24 @@ public class ManagementCredentials {
     private final UserSigner signer;
     private final IssueLimits limits;
     private final AuditLog audit;
+    private final RestoreState restore;
     private final Clock clock;
     private final SecureRandom random = new SecureRandom();
 
     ManagementCredentials(
-            Accounts accounts, Groups groups, UserSigner signer, IssueLimits limits, AuditLog audit, Clock clock) {
+            Accounts accounts,
+            Groups groups,
+            UserSigner signer,
+            IssueLimits limits,
+            AuditLog audit,
+            RestoreState restore,
+            Clock clock) {
         this.accounts = accounts;
         this.groups = groups;
         this.signer = signer;
         this.limits = limits;
         this.audit = audit;
+        this.restore = restore;
         this.clock = clock;
     }
 
@@ -68,6 +77,7 @@ public class ManagementCredentials {
     /** Makes one for the control plane. */
     public Credential issue(Statement statement, String accountId, Request request) {
         Request.check(request, LONGEST_SECONDS);
+        restore.refuseWhileInProgress();
         limits.check(accountId);
         return issue(statement, accountId, request, "penstock-control-plane");
     }

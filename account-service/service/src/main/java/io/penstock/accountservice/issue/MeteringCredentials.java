@@ -5,6 +5,7 @@ import io.penstock.accountservice.custody.KeyVault;
 import io.penstock.accountservice.issue.ManagementCredentials.Credential;
 import io.penstock.accountservice.operator.MeteringAccount;
 import io.penstock.accountservice.operator.OperatorKeys;
+import io.penstock.accountservice.store.RestoreState;
 import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
@@ -28,19 +29,28 @@ public class MeteringCredentials {
     private final KeyVault vault;
     private final IssueLimits limits;
     private final AuditLog audit;
+    private final RestoreState restore;
     private final Clock clock;
     private final SecureRandom random = new SecureRandom();
 
-    MeteringCredentials(OperatorKeys operatorKeys, KeyVault vault, IssueLimits limits, AuditLog audit, Clock clock) {
+    MeteringCredentials(
+            OperatorKeys operatorKeys,
+            KeyVault vault,
+            IssueLimits limits,
+            AuditLog audit,
+            RestoreState restore,
+            Clock clock) {
         this.operatorKeys = operatorKeys;
         this.vault = vault;
         this.limits = limits;
         this.audit = audit;
+        this.restore = restore;
         this.clock = clock;
     }
 
     /** Makes one. */
     public Credential issue(Statement statement) {
+        restore.refuseWhileInProgress();
         limits.check(MeteringAccount.OWNER);
         try (NKeyPair pair = NKeyPair.generate(KeyType.USER, random)) {
             long now = clock.instant().getEpochSecond();

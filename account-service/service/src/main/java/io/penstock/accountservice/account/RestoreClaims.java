@@ -1,0 +1,28 @@
+package io.penstock.accountservice.account;
+
+import io.penstock.claims.AccountClaims;
+import io.penstock.claims.AccountLimits;
+import io.penstock.claims.JetStreamClaimLimits;
+import java.util.List;
+
+/** An account's claims while its streams are restored. Pure. */
+final class RestoreClaims {
+    private static final JetStreamClaimLimits UNLIMITED = new JetStreamClaimLimits(-1, -1, -1, -1, -1, -1, -1, false);
+
+    private RestoreClaims() {}
+
+    /**
+     * Only management users can connect, so no client makes a stream whose name the restore needs. Limits and tags are
+     * left out, because an account may hold streams that its limits, restriction or regions would now refuse.
+     */
+    static AccountClaims of(AccountClaims claims) {
+        return claims.toBuilder()
+                .signingKeys(claims.signingKeys().stream()
+                        .filter(key -> key.scope() != null
+                                && ManagementGroup.ROLE.equals(key.scope().role()))
+                        .toList())
+                .tags(List.of())
+                .limits(AccountLimits.UNLIMITED.withJetStream(UNLIMITED))
+                .build();
+    }
+}
