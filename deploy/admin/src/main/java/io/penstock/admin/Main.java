@@ -1,5 +1,6 @@
 package io.penstock.admin;
 
+import io.penstock.admin.backup.BackupCommand;
 import io.penstock.admin.keys.KeysCommand;
 import io.penstock.admin.kubernetes.ZoneCommand;
 import io.penstock.admin.realm.RealmCommand;
@@ -11,7 +12,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "penstock-admin",
         description = "Operates a Penstock installation.",
-        subcommands = {KeysCommand.class, TrustCommand.class, RealmCommand.class, ZoneCommand.class})
+        subcommands = {BackupCommand.class, KeysCommand.class, TrustCommand.class, RealmCommand.class, ZoneCommand.class
+        })
 public final class Main {
     private Main() {}
 

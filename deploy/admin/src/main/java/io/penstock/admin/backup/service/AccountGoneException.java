@@ -1,0 +1,12 @@
+package io.penstock.admin.backup.service;
+
+import io.penstock.admin.support.AdminException;
+
+/** The account was deleted after it was listed. */
+public final class AccountGoneException extends AdminException {
+    private static final long serialVersionUID = 1L;
+
+    AccountGoneException(String account, Throwable cause) {
+        super("account " + account + " is deleted", cause);
+    }
+}

@@ -1,0 +1,181 @@
+package io.penstock.admin.backup.streams;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.admin.backup.archive.Backup;
+import io.penstock.admin.backup.archive.Manifest.StreamCopy;
+import io.penstock.admin.backup.service.AccountGoneException;
+import io.penstock.admin.backup.service.Installation.Region;
+import io.penstock.admin.backup.work.Workers;
+import io.penstock.admin.support.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+
+/** Sends a backup's streams to the nodes. A stream that exists is never overwritten, so a restore can be repeated. */
+public final class StreamRestore {
+    private static final int CHUNK_BYTES = 512 << 10;
+
+    /** A node verifies the archive, loads it and copies it to the replicas before it answers the last request. */
+    private static final long LOADED_BYTES_PER_SECOND = 1 << 20;
+
+    private final Nodes nodes;
+    private final Backup backup;
+    private final Workers workers;
+    private final Map<String, List<StreamCopy>> byAccount = new LinkedHashMap<>();
+    private final Map<StreamCopy, String> created = new ConcurrentHashMap<>();
+    private final Queue<String> failed = new ConcurrentLinkedQueue<>();
+
+    private interface Step {
+        void run(Link link, StreamCopy stream, String name) throws IOException;
+    }
+
+    public StreamRestore(Nodes nodes, Backup backup, List<StreamCopy> streams, Workers workers) {
+        this.nodes = nodes;
+        this.backup = backup;
+        this.workers = workers;
+        // A promoted mirror must get its subjects before the stream that it superseded asks for them.
+        streams.stream()
+                .sorted(Comparator.comparing(StreamCopy::superseded))
+                .forEach(stream -> byAccount
+                        .computeIfAbsent(stream.account(), _ -> new ArrayList<>())
+                        .add(stream));
+    }
+
+    /** The backup's streams that the nodes have already. */
+    public List<String> existing() throws IOException {
+        Queue<String> found = new ConcurrentLinkedQueue<>();
+        each("Checking that the nodes are empty", (link, stream, name) -> {
+            try {
+                if (link.retrying(() -> link.info(name)).isPresent()) {
+                    found.add(describe(stream));
+                }
+            } catch (BrokerException e) {
+                throw new BrokerException(describe(stream) + " cannot be looked up: " + e.getMessage(), e);
+            }
+        });
+        return List.copyOf(found);
+    }
+
+    public void restore() throws IOException {
+        each("Restoring streams", (link, stream, name) -> {
+            try {
+                JsonNode info = link.retrying(() -> restore(link, stream, name));
+                created.put(stream, info.path("created").asText());
+                if (!name.equals(stream.name())) {
+                    warn(stream, "is restored as " + name + ", because another region had a stream of its name");
+                }
+            } catch (BrokerException e) {
+                failed.add(describe(stream) + ": " + e.getMessage());
+            }
+        });
+    }
+
+    /** The creation time that each restored stream has now. */
+    public Map<StreamCopy, String> creationTimes() {
+        return Map.copyOf(created);
+    }
+
+    /** The streams that the nodes refused, and why. */
+    public List<String> failed() {
+        return List.copyOf(failed);
+    }
+
+    private void each(String phase, Step step) throws IOException {
+        workers.each(phase, byAccount.keySet(), account -> {
+            Map<String, Link> links = new HashMap<>();
+            try {
+                for (Region region : nodes.regions()) {
+                    links.put(region.name(), nodes.link(account, region));
+                }
+                Set<String> names = new HashSet<>();
+                for (StreamCopy stream : byAccount.get(account)) {
+                    // Regions that were cut off from each other may each have made a stream of one name.
+                    String name = names.add(stream.name()) ? stream.name() : stream.name() + "_" + stream.region();
+                    step.run(links.get(stream.region()), stream, name);
+                }
+            } catch (AccountGoneException _) {
+                // It was deleted before the databases were dumped.
+            } finally {
+                links.values().forEach(Link::close);
+            }
+        });
+    }
+
+    private JsonNode restore(Link link, StreamCopy stream, String name) throws IOException {
+        Optional<JsonNode> existing = link.info(name);
+        try (InputStream in = backup.read(stream.part())) {
+            StreamPart start = StreamPart.readFrom(in);
+            ObjectNode config = stream.changedConfig() == null
+                    ? start.config()
+                    : stream.changedConfig().deepCopy();
+            config.put("name", name);
+            if (existing.isPresent()) {
+                return withReplicas(link, existing.get(), config);
+            }
+            String subject = begin(link, stream, config, start.state());
+            int chunkBytes = (int) Math.min(CHUNK_BYTES, link.connection().getMaxPayload());
+            for (byte[] chunk = in.readNBytes(chunkBytes); chunk.length > 0; chunk = in.readNBytes(chunkBytes)) {
+                link.ask(subject, chunk, Link.ANSWER);
+            }
+            long bytes = start.state().path("bytes").asLong();
+            link.ask(subject, new byte[0], Duration.ofSeconds(60 + bytes / LOADED_BYTES_PER_SECOND));
+        }
+        return link.info(name).orElseThrow(() -> new BrokerException("the stream is gone after its restore"));
+    }
+
+    /** Answers the subject for the chunks. */
+    private String begin(Link link, StreamCopy stream, ObjectNode config, JsonNode state) throws IOException {
+        String name = config.path("name").asText();
+        ObjectNode request = Json.object().setAll(Map.of("config", config, "state", state));
+        try {
+            return link.api("STREAM.RESTORE." + name, request)
+                    .path("deliver_subject")
+                    .asText();
+        } catch (BrokerException e) {
+            if (e.code() != BrokerException.SUBJECTS_TAKEN) {
+                throw e;
+            }
+            String unused = "$PENSTOCK.restored." + name;
+            warn(stream, "gets the subject " + unused + ", because another stream has " + config.path("subjects"));
+            config.remove(List.of("subject_transform", "republish"));
+            config.putArray("subjects").add(unused);
+            return link.api("STREAM.RESTORE." + name, request)
+                    .path("deliver_subject")
+                    .asText();
+        }
+    }
+
+    /** A cluster restores a stream with one replica and then adds the others. A failure in between leaves one. */
+    private static JsonNode withReplicas(Link link, JsonNode info, ObjectNode wanted) throws IOException {
+        if (info.at("/config/num_replicas").asInt() > 1
+                || wanted.path("num_replicas").asInt() <= 1) {
+            return info;
+        }
+        ObjectNode config = StreamPart.configOf(info);
+        config.set("num_replicas", wanted.get("num_replicas"));
+        config.set("placement", wanted.get("placement"));
+        link.api("STREAM.UPDATE." + config.path("name").asText(), config);
+        return info;
+    }
+
+    private void warn(StreamCopy stream, String what) {
+        workers.progress().warn(describe(stream) + " " + what);
+    }
+
+    private static String describe(StreamCopy stream) {
+        return "stream " + stream.name() + " of account " + stream.account();
+    }
+}

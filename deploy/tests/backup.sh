@@ -1,0 +1,9 @@
+# shellcheck shell=bash
+# Sourced by ./penstock: local stacks are backed up to SeaweedFS and to a folder, destroyed and restored.
+
+prove_backup() {
+  conda_tool postgresql=18
+  conda_tool seaweedfs
+  build_all
+  playwright_proof backup
+}
