@@ -12,6 +12,7 @@ import { advisorRoutes } from './routes/advisor';
 import { account, stream, streams } from './routes/parents';
 import { streamCreate, streamEdit } from './routes/stream-forms';
 import { streamList } from './routes/stream-list';
+import { snapshotList } from './snapshots/route';
 import { tabSearch } from './routes/tab-search';
 
 export interface Crumb {
@@ -182,6 +183,7 @@ const routeTree = root.addChildren([
     credentials,
     streams.addChildren([
       streamList,
+      snapshotList,
       streamCreate,
       stream.addChildren([streamDetail, streamEdit, ...consumerRoutes]),
     ]),

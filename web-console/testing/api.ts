@@ -10,6 +10,7 @@ import { OrgRoutes } from './org-routes';
 import { SharingRoutes } from './sharing-routes';
 import { passwordReset, signUp } from './signup-routes';
 import { linkAnswer } from './link-routes';
+import { snapshotAnswer } from './snapshot-routes';
 import { connectInfo, regionList } from './region-routes';
 import { historyAnswer } from './history-routes';
 import { advisorAnswer } from './advisor-routes';
@@ -109,7 +110,7 @@ export class TestingApi {
     if (call.method !== 'GET' && call.headers.get('x-csrf-token') !== CSRF) {
       throw new Refusal(403, 'csrf_failed', 'X-CSRF-Token is missing or not that of the session.');
     }
-    const feature = linkAnswer(this.state, call) ?? advisorAnswer(this.state, call);
+    const feature = linkAnswer(this.state, call) ?? advisorAnswer(this.state, call) ?? snapshotAnswer(this.state, call);
     if (feature) return feature;
     switch (kind) {
       case 'me':

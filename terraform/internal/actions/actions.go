@@ -25,7 +25,7 @@ func All() []func() action.Action {
 		redriveDeadLetters(), acceptStreamOffer(), mirrorStream(), promoteMirror()} {
 		out = append(out, func() action.Action { return &invocation{call: each} })
 	}
-	return out
+	return append(out, snapshotStream, restoreSnapshot)
 }
 
 // call is one action: attributes, and the request that they make.

@@ -4,6 +4,7 @@ import { COPIES } from './copies';
 import { DATA } from './data';
 import { ENTRY } from './entry';
 import { LINKS } from './links';
+import { SNAPSHOTS } from './snapshots';
 import { MESSAGES } from './messages';
 import { HISTORY } from './history';
 import { ADVISOR } from './advisor';
@@ -11,4 +12,4 @@ import { OPERATE } from './operate';
 import type { Shot } from './shot';
 
 /** Every page of the console, in each state worth looking at. */
-export const SHOTS: readonly Shot[] = [...ENTRY, ...OPERATE, ...DATA, ...COPIES, ...ACCESS, ...ADVISOR, ...HISTORY, ...MESSAGES, ...LINKS, ...BILLING];
+export const SHOTS: readonly Shot[] = [...ENTRY, ...OPERATE, ...DATA, ...COPIES, ...SNAPSHOTS, ...ACCESS, ...ADVISOR, ...HISTORY, ...MESSAGES, ...LINKS, ...BILLING];

@@ -3146,6 +3146,71 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/accounts/{account}/snapshots": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List snapshots
+         * @description Oldest first.
+         */
+        get: operations["listSnapshots"];
+        put?: never;
+        /**
+         * Take a snapshot of a stream
+         * @description It is taken in the background; read it until `state` is no longer `creating`. An account keeps at most 20. Each counts as one stream and as storage of the account.
+         */
+        post: operations["createSnapshot"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/snapshots/{snapshot}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a snapshot */
+        get: operations["getSnapshot"];
+        put?: never;
+        post?: never;
+        /**
+         * Delete a snapshot
+         * @description This cannot be undone. Its storage is freed in the background.
+         */
+        delete: operations["deleteSnapshot"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/snapshots/{snapshot}/actions/restore": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Restore a snapshot as a new stream
+         * @description It runs in the background; read the snapshot until `restore.state` is no longer `running`. A snapshot with consumers also needs `consumers:write`.
+         */
+        post: operations["restoreSnapshot"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/staff/tenants": {
         parameters: {
             query?: never;
@@ -8429,6 +8494,82 @@ export interface components {
             /** Format: uri-reference */
             login_url: string;
         };
+        StreamSnapshot: {
+            /** @example snap_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string;
+            /** @description The stream that it was taken of, which may be gone. */
+            stream: string;
+            description: string;
+            include_consumers: boolean;
+            /** @enum {string} */
+            state: "creating" | "ready" | "failed";
+            /** @description Why it failed. */
+            error: string | null;
+            messages: string;
+            /**
+             * Format: int64
+             * @description Known once it is ready.
+             */
+            consumers: number;
+            /**
+             * Format: int64
+             * @description What the messages take in a stream.
+             */
+            stream_bytes: number;
+            /**
+             * Format: int64
+             * @description The compressed size of one replica, so far. It counts as storage of the account.
+             */
+            stored_bytes: number;
+            /** @description The last restore. */
+            restore: components["schemas"]["SnapshotRestore"] | null;
+            /** Format: date-time */
+            created_at: string;
+            /**
+             * Format: date-time
+             * @description Everything acknowledged before this time is in the snapshot.
+             */
+            taken_at: string | null;
+            etag: components["schemas"]["ETag"];
+        };
+        SnapshotRestore: {
+            stream: string;
+            /** @enum {string} */
+            state: "running" | "done" | "failed";
+            error: string | null;
+            /**
+             * Format: int64
+             * @description Reaches `stored_bytes` before the broker loads the stream.
+             */
+            sent_bytes: number;
+        };
+        StreamSnapshotPage: {
+            data: components["schemas"]["StreamSnapshot"][];
+            page: components["schemas"]["Page"];
+        };
+        StreamSnapshotCreate: {
+            /**
+             * @description Not the stream of a bucket.
+             * @example ORDERS
+             */
+            stream: string;
+            description?: string;
+            /** @description Whether consumers and their positions are kept. Left out: true. */
+            include_consumers?: boolean;
+        };
+        SnapshotRestoreRequest: {
+            /**
+             * @description No stream may have it.
+             * @example ORDERS_COPY
+             */
+            name: string;
+            /** @description For new messages; the restored ones keep their subjects. Left out: the name, or with `keep_settings` the former subjects. */
+            subjects?: string[];
+            /** @description Keeps subjects, subject transform, republish, mirror, sources, schedules and `max_age`. Left out, the stream has none of them. */
+            keep_settings?: boolean;
+        };
         Tenant: {
             id: string;
             name: string;
@@ -9399,6 +9540,7 @@ export interface components {
         /** @description Which region's stream is meant. A change needs it while two regions have this name; see `conflicts`. */
         StreamRegion: string;
         MirrorName: components["schemas"]["StreamName"];
+        Snapshot: string;
     };
     requestBodies: never;
     headers: never;
@@ -16912,6 +17054,193 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["PasswordResetDone"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listSnapshots: {
+        parameters: {
+            query?: {
+                /** @description Only those of this stream. */
+                "filter[stream]"?: string;
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamSnapshotPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createSnapshot: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["StreamSnapshotCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamSnapshot"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getSnapshot: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                snapshot: components["parameters"]["Snapshot"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamSnapshot"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteSnapshot: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                snapshot: components["parameters"]["Snapshot"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Deleted */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    restoreSnapshot: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                snapshot: components["parameters"]["Snapshot"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SnapshotRestoreRequest"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Accepted */
+            202: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamSnapshot"];
                 };
             };
             default: components["responses"]["Problem"];

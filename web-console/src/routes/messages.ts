@@ -1,7 +1,17 @@
 import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
 import { account, stream } from './parents';
 
-const TABS = ['consumers', 'metrics', 'subjects', 'schedules', 'counters', 'sharing', 'config', 'history'] as const;
+const TABS = [
+  'consumers',
+  'metrics',
+  'subjects',
+  'schedules',
+  'counters',
+  'sharing',
+  'snapshots',
+  'config',
+  'history',
+] as const;
 const STARTS = ['live', 'first', 'sequence', 'time', 'subjects'] as const;
 
 export interface MessageFilters {

@@ -48,11 +48,12 @@ const ConfigTab = lazy(async () => ({ default: (await import('./ConfigTab')).Con
 const ConsumersTab = lazy(async () => ({ default: (await import('./ConsumersTab')).ConsumersTab }));
 const HistoryTab = lazy(async () => ({ default: (await import('./HistoryTab')).HistoryTab }));
 const SharingTab = lazy(async () => ({ default: (await import('./SharingTab')).SharingTab }));
+const SnapshotsTab = lazy(async () => ({ default: (await import('../../snapshots/SnapshotsTab')).SnapshotsTab }));
 const SubjectsTab = lazy(async () => ({ default: (await import('./SubjectsTab')).SubjectsTab }));
 const StreamCharts = lazy(async () => ({ default: (await import('../../history/StreamCharts')).StreamCharts }));
 const PublishDialog = lazy(async () => ({ default: (await import('../messages/PublishDialog')).PublishDialog }));
 
-const TABS = { Messages: undefined, Consumers: 'consumers', Metrics: 'metrics', Subjects: 'subjects', Schedules: 'schedules', Counters: 'counters', Sharing: 'sharing', Config: 'config', History: 'history' } as const;
+const TABS = { Messages: undefined, Consumers: 'consumers', Metrics: 'metrics', Subjects: 'subjects', Schedules: 'schedules', Counters: 'counters', Sharing: 'sharing', Snapshots: 'snapshots', Config: 'config', History: 'history' } as const;
 type TabName = keyof typeof TABS;
 
 export function StreamPage() {
@@ -230,6 +231,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
           {tab === 'Schedules' ? <SchedulesTab stream={stream} /> : null}
           {tab === 'Counters' ? <CountersTab stream={stream} /> : null}
           {tab === 'Sharing' ? <SharingTab account={account} stream={stream} /> : null}
+          {tab === 'Snapshots' ? <SnapshotsTab stream={stream} /> : null}
           {tab === 'Config' ? <ConfigTab account={account} stream={stream} /> : null}
           {tab === 'History' ? <HistoryTab account={account} stream={stream} /> : null}
         </Suspense>

@@ -9,6 +9,7 @@ import { bytes, count, plural, shortCount } from '../../lib/format';
 import { closest } from '../../lib/subject';
 import { useDebounced } from '../../lib/use-debounced';
 import type { StreamsSearch } from '../../routes/stream-list';
+import { ButtonLink } from '../../ui/Button';
 import { Command } from '../../ui/Copy';
 import { DataTable } from '../../ui/DataTable';
 import { ErrorPanel } from '../../ui/ErrorPanel';
@@ -92,7 +93,14 @@ export function StreamsPage() {
             </>
           ) : null
         }
-        actions={<CreateStream account={account} />}
+        actions={
+          <>
+            <ButtonLink to="/accounts/$account/streams/~snapshots" params={{ account }}>
+              Snapshots
+            </ButtonLink>
+            <CreateStream account={account} />
+          </>
+        }
       />
       {stale ? <Reconnecting query={{ ...query, error: asApiError(query.error) }} /> : null}
       {query.isPending ? <Loading what={`streams of ${here.account.name}`} columns={['Name', 'Subjects', 'Messages', 'Size']} /> : null}

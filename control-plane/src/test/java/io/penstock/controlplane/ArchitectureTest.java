@@ -33,6 +33,7 @@ class ArchitectureTest {
                     "consumer",
                     "deadletter",
                     "schedule",
+                    "snapshot",
                     "counter",
                     "kv",
                     "object",

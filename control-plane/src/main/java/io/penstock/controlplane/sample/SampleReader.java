@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.connection.AccountTraffic;
 import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.stream.StreamKind;
 import io.penstock.controlplane.stream.StreamRecords;
 import io.penstock.controlplane.tenancy.Tenancy;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -89,7 +90,11 @@ public class SampleReader {
         List<JsonNode> living = listed.rows();
         if (!living.isEmpty()) {
             Predicate<JsonNode> deleted = tenancy.runAs(orgId, scope -> records.deletedIn(accountId));
-            living = living.stream().filter(deleted.negate()).toList();
+            living = living.stream()
+                    .filter(deleted.negate())
+                    .filter(info ->
+                            !StreamKind.storesSnapshot(info.at("/config/name").asText()))
+                    .toList();
         }
         long total = listed.total() - (listed.rows().size() - living.size());
         return new Sample(accountId, time, reading.streams(living), listed.complete(), total, usage, counted);

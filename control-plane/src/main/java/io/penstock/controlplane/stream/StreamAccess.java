@@ -85,7 +85,7 @@ public class StreamAccess {
 
     /** 404 for a name that no stream can have. */
     public static String checked(String name) {
-        if (!Names.isBrokerName(name)) {
+        if (!Names.isBrokerName(name) || StreamKind.storesSnapshot(name)) {
             throw ProblemException.notFound();
         }
         return name;

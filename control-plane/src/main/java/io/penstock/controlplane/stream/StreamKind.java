@@ -1,6 +1,7 @@
 package io.penstock.controlplane.stream;
 
 import io.penstock.controlplane.web.Names;
+import java.util.regex.Pattern;
 
 /** What a stream is to the user, by the conventions that all clients keep. */
 public enum StreamKind {
@@ -10,6 +11,11 @@ public enum StreamKind {
     KV_BUCKET("KV_", "kv_bucket", "kv"),
     /** The stream of an object bucket. */
     OBJECT_BUCKET("OBJ_", "object_bucket", "objects");
+
+    /** With a snapshot's id, the name of the stream that stores it. */
+    public static final String SNAPSHOT_PREFIX = "PENSTOCK_SNAPSHOT_";
+
+    private static final Pattern SNAPSHOT = Pattern.compile(SNAPSHOT_PREFIX + "snap_[0-9A-Z]{26}");
 
     private final String prefix;
     private final String noun;
@@ -37,7 +43,12 @@ public enum StreamKind {
     }
 
     public boolean holds(String stream) {
-        return this == STREAM ? !stream.isEmpty() : Names.isBucketStream(prefix, stream);
+        return this == STREAM ? !stream.isEmpty() && !storesSnapshot(stream) : Names.isBucketStream(prefix, stream);
+    }
+
+    /** The API shows such a stream only as its snapshot. */
+    public static boolean storesSnapshot(String stream) {
+        return SNAPSHOT.matcher(stream).matches();
     }
 
     /** The address of what this stream is to the user. */

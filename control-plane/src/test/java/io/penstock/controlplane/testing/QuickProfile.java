@@ -48,6 +48,7 @@ public class QuickProfile implements QuarkusTestProfile {
                 TestingAccountService.class,
                 TestingBroker.class,
                 TestingNodeQuestions.class,
+                TestingSnapshotStorage.class,
                 TestingBilling.class);
     }
 

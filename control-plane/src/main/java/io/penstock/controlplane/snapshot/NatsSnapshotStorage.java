@@ -1,0 +1,277 @@
+package io.penstock.controlplane.snapshot;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.nats.client.Connection;
+import io.nats.client.Message;
+import io.nats.client.NUID;
+import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.broker.MetadataFlag;
+import io.penstock.controlplane.broker.NatsBroker;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.stream.StreamKind;
+import io.penstock.support.snapshot.SnapshotReceiver;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.function.LongConsumer;
+
+/**
+ * Keeps a stream's archive as the messages of another stream of the account, with the same replicas and region. So it
+ * counts against the account's limits, is billed as storage, and is in the operator's backups.
+ */
+@ApplicationScoped
+class NatsSnapshotStorage implements SnapshotStorage {
+    private static final int CHUNK_BYTES = 512 << 10;
+    private static final int MAX_BYTES_REQUIRED = 10113;
+
+    /** The connection's credential ends after ten minutes. */
+    private static final Duration LONGEST_LOAD = Duration.ofMinutes(9);
+
+    /** Only management connections may publish here, and no client of the tenant receives it. */
+    private static final String CHUNK_SUBJECTS = "_INBOX._penstock.snapshot.";
+
+    private final NatsBroker broker;
+    private final JetStream jetStream;
+    private final ObjectMapper json;
+
+    NatsSnapshotStorage(NatsBroker broker, JetStream jetStream, ObjectMapper json) {
+        this.broker = broker;
+        this.jetStream = jetStream;
+        this.json = json;
+    }
+
+    @Override
+    public Taken take(Place place, JsonNode config, boolean withConsumers, LongConsumer progress) {
+        delete(place);
+        String stream = config.path("name").asText();
+        JsonNode info = JetStream.ifThere(() -> api(place).stream(place.account(), stream))
+                .orElseThrow(() -> ProblemException.of(ErrorCode.STATE_CONFLICT, "The stream was deleted."));
+        ObjectNode store = createStore(place, info);
+        // The archive comes to one connection, so that must have its whole life before it.
+        broker.release(place.account());
+        Taken taken = broker.withConnection(place.account(), connection -> {
+            try {
+                Chunks chunks = new Chunks(place, store.at("/subjects/0").asText(), chunkBytes(connection), progress);
+                return receive(connection, place, info, withConsumers, chunks);
+            } catch (IOException e) {
+                throw ProblemException.of(ErrorCode.UNAVAILABLE, "The snapshot broke off: " + e.getMessage() + ".");
+            }
+        });
+        api(place).ensure(place.account(), "STREAM.UPDATE." + storeName(place), store.put("sealed", true));
+        return taken;
+    }
+
+    private ObjectNode createStore(Place place, JsonNode origin) {
+        JsonNode config = origin.path("config");
+        ObjectNode store = json.createObjectNode()
+                .put("name", storeName(place))
+                .put("description", "Holds a snapshot. Delete the snapshot to remove it.")
+                .put("storage", "file")
+                .put("discard", "new")
+                .put("num_replicas", config.path("num_replicas").asInt());
+        store.set("placement", config.get("placement"));
+        // Each attempt has its own subject, so one that lost its lease stores nothing more.
+        store.putArray("subjects").add(CHUNK_SUBJECTS + NUID.nextGlobal());
+        store = MetadataFlag.DELETION_PROTECTION.set(
+                MetadataFlag.SINGLE_REPLICA.set(
+                        store, config.path("num_replicas").asInt() == 1),
+                true);
+        try {
+            api(place).ensure(place.account(), "STREAM.CREATE." + storeName(place), store);
+        } catch (ProblemException refused) {
+            if (!Integer.valueOf(MAX_BYTES_REQUIRED).equals(refused.params().get("err_code"))) {
+                throw refused;
+            }
+            long bytes = origin.at("/state/bytes").asLong();
+            store.put("max_bytes", bytes + bytes / 8 + CHUNK_BYTES);
+            api(place).ensure(place.account(), "STREAM.CREATE." + storeName(place), store);
+        }
+        return store;
+    }
+
+    private Taken receive(Connection connection, Place place, JsonNode info, boolean withConsumers, Chunks chunks)
+            throws IOException {
+        try (SnapshotReceiver receiver = new SnapshotReceiver(connection)) {
+            ObjectNode request = json.valueToTree(receiver.request());
+            JsonNode state = api(place)
+                    .call(
+                            place.account(),
+                            "STREAM.SNAPSHOT." + info.at("/config/name").asText(),
+                            request.put("no_consumers", !withConsumers))
+                    .path("state");
+            MessageDigest digest = sha256();
+            receiver.transferTo(new DigestOutputStream(chunks, digest));
+            chunks.flush();
+            return new Taken(
+                    info.path("config"),
+                    state.path("messages").asLong(),
+                    withConsumers ? state.path("consumer_count").asLong() : 0,
+                    state.path("bytes").asLong(),
+                    chunks.stored,
+                    HexFormat.of().formatHex(digest.digest()));
+        }
+    }
+
+    /** Stores what is written as messages of one size. */
+    private final class Chunks extends OutputStream {
+        private final Place place;
+        private final String subject;
+        private final ByteBuffer buffer;
+        private final LongConsumer progress;
+        private long stored;
+
+        Chunks(Place place, String subject, int chunkBytes, LongConsumer progress) {
+            this.place = place;
+            this.subject = subject;
+            this.buffer = ByteBuffer.allocate(chunkBytes);
+            this.progress = progress;
+        }
+
+        @Override
+        public void write(int value) {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) {
+            for (int done = 0; done < length; ) {
+                int count = Math.min(length - done, buffer.remaining());
+                buffer.put(bytes, offset + done, count);
+                done += count;
+                if (!buffer.hasRemaining()) {
+                    flush();
+                }
+            }
+        }
+
+        @Override
+        public void flush() {
+            if (buffer.position() > 0) {
+                jetStream.publish(place.account(), subject, Map.of(), Arrays.copyOf(buffer.array(), buffer.position()));
+                stored += buffer.position();
+                buffer.clear();
+                progress.accept(stored);
+            }
+        }
+    }
+
+    @Override
+    public void restore(Place place, ObjectNode config, String digest, LongConsumer progress) {
+        String name = config.path("name").asText();
+        boolean done = JetStream.ifThere(() -> jetStream.stream(place.account(), name))
+                .filter(info -> place.snapshot()
+                        .equals(info.at("/config/metadata")
+                                .path(RestoreForm.ORIGIN_KEY)
+                                .asText()))
+                .isPresent();
+        if (done) {
+            return;
+        }
+        long chunks = JetStream.ifThere(() -> api(place).stream(place.account(), storeName(place)))
+                .orElseThrow(NatsSnapshotStorage::damaged)
+                .at("/state/last_seq")
+                .asLong();
+        ObjectNode request = json.createObjectNode().set("config", config);
+        request.putObject("state");
+        broker.release(place.account());
+        broker.withConnection(place.account(), connection -> {
+            String subject = api(place)
+                    .call(place.account(), "STREAM.RESTORE." + name, request)
+                    .path("deliver_subject")
+                    .asText();
+            if (!send(connection, subject, place, chunks, progress).equals(digest)) {
+                // Without the last, empty chunk the node drops what it got.
+                throw damaged();
+            }
+            ask(connection, subject, new byte[0], LONGEST_LOAD);
+            return null;
+        });
+    }
+
+    /** Answers the digest of what was sent. */
+    private String send(Connection connection, String subject, Place place, long chunks, LongConsumer progress) {
+        MessageDigest digest = sha256();
+        int most = chunkBytes(connection);
+        long sent = 0;
+        for (long sequence = 1; sequence <= chunks; sequence++) {
+            JsonNode message = api(place)
+                    .message(
+                            place.account(),
+                            storeName(place),
+                            json.createObjectNode().put("seq", sequence))
+                    .orElseThrow(NatsSnapshotStorage::damaged);
+            byte[] chunk = Base64.getDecoder().decode(message.path("data").asText());
+            digest.update(chunk);
+            // The account's payload limit may be lower than when the snapshot was taken.
+            for (int from = 0; from < chunk.length; from += most) {
+                byte[] piece = Arrays.copyOfRange(chunk, from, Math.min(chunk.length, from + most));
+                ask(connection, subject, piece, Duration.ofSeconds(15));
+            }
+            sent += chunk.length;
+            progress.accept(sent);
+        }
+        return HexFormat.of().formatHex(digest.digest());
+    }
+
+    private void ask(Connection connection, String subject, byte[] chunk, Duration patience) {
+        try {
+            Message answer = connection.request(subject, chunk, patience);
+            if (answer == null) {
+                throw new IOException("the broker stopped answering");
+            }
+            JsonNode error = json.readTree(answer.getData()).path("error");
+            if (error.isObject()) {
+                throw ProblemException.of(
+                        ErrorCode.BROKER_REJECTED,
+                        "The broker refused: " + error.path("description").asText() + ".");
+            }
+        } catch (IOException | IllegalStateException e) {
+            throw ProblemException.of(ErrorCode.UNAVAILABLE, "The restore broke off: " + e.getMessage() + ".");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw ProblemException.of(ErrorCode.UNAVAILABLE, "The restore was interrupted.");
+        }
+    }
+
+    @Override
+    public void delete(Place place) {
+        var _ = JetStream.ifThere(() -> api(place).delete(place.account(), "STREAM.DELETE." + storeName(place)));
+    }
+
+    private JetStream api(Place place) {
+        return place.region() == null ? jetStream : jetStream.in(place.region());
+    }
+
+    private static String storeName(Place place) {
+        return StreamKind.SNAPSHOT_PREFIX + place.snapshot();
+    }
+
+    private static int chunkBytes(Connection connection) {
+        long limit = connection.getMaxPayload();
+        return limit > 0 ? (int) Math.min(CHUNK_BYTES, limit) : CHUNK_BYTES;
+    }
+
+    private static ProblemException damaged() {
+        return ProblemException.of(ErrorCode.STATE_CONFLICT, "The snapshot's data is missing or damaged.");
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("this JDK lacks SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,39 @@
+package io.penstock.controlplane.snapshot;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.function.LongConsumer;
+
+/** Moves snapshots within the broker. Calls block, can be repeated, and fail with a {@code ProblemException}. */
+public interface SnapshotStorage {
+    /**
+     * A snapshot's place.
+     *
+     * @param region null where the service has one
+     */
+    record Place(String account, String region, String snapshot) {}
+
+    /**
+     * What a snapshot holds.
+     *
+     * @param digest the archive's SHA-256, in hex
+     */
+    record Taken(JsonNode config, long messages, long consumers, long streamBytes, long storedBytes, String digest) {}
+
+    /**
+     * Replaces what an earlier attempt stored.
+     *
+     * @param config the stream's, for its name and replicas
+     * @param progress hears how many bytes are stored
+     */
+    Taken take(Place place, JsonNode config, boolean withConsumers, LongConsumer progress);
+
+    /**
+     * Makes a stream with this configuration, unless an earlier attempt has.
+     *
+     * @param progress hears how many bytes are sent
+     */
+    void restore(Place place, ObjectNode config, String digest, LongConsumer progress);
+
+    void delete(Place place);
+}

@@ -1,0 +1,182 @@
+package io.penstock.controlplane.snapshot;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.audit.Audit;
+import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.broker.StreamPlace;
+import io.penstock.controlplane.command.Outcome;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.region.Regions;
+import io.penstock.controlplane.snapshot.SnapshotEntity.State;
+import io.penstock.controlplane.snapshot.SnapshotResource.SnapshotRestore;
+import io.penstock.controlplane.snapshot.SnapshotResource.SnapshotRestoreRequest;
+import io.penstock.controlplane.snapshot.SnapshotResource.StreamSnapshot;
+import io.penstock.controlplane.snapshot.SnapshotResource.StreamSnapshotCreate;
+import io.penstock.controlplane.stream.StreamAccess;
+import io.penstock.controlplane.task.DueTasks;
+import io.penstock.controlplane.tenancy.Scope;
+import io.penstock.controlplane.web.Etags;
+import io.penstock.controlplane.web.Ids;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Clock;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+
+/** The changes that a tenant asks for. Each only changes the row and queues the work. */
+@ApplicationScoped
+class Snapshots {
+    static final int MAX_PER_ACCOUNT = 20;
+
+    private final SnapshotRows rows;
+    private final JetStream jetStream;
+    private final Regions regions;
+    private final DueTasks tasks;
+    private final Audit audit;
+    private final Ids ids;
+    private final Clock clock;
+    private final long maxStreamBytes;
+
+    Snapshots(
+            SnapshotRows rows,
+            JetStream jetStream,
+            Regions regions,
+            DueTasks tasks,
+            Audit audit,
+            Ids ids,
+            Clock clock,
+            @ConfigProperty(name = "penstock.snapshots.max-stream-bytes", defaultValue = "5368709120")
+                    long maxStreamBytes) {
+        this.rows = rows;
+        this.jetStream = jetStream;
+        this.regions = regions;
+        this.tasks = tasks;
+        this.audit = audit;
+        this.ids = ids;
+        this.clock = clock;
+        this.maxStreamBytes = maxStreamBytes;
+    }
+
+    Outcome<StreamSnapshot> create(Scope scope, StreamAccess.Found stream, StreamSnapshotCreate form) {
+        long bytes = stream.info().at("/state/bytes").asLong();
+        if (bytes > maxStreamBytes) {
+            throw ProblemException.of(
+                            ErrorCode.STATE_CONFLICT,
+                            "The stream has " + bytes + " bytes, and a snapshot takes at most " + maxStreamBytes
+                                    + ". Use nats stream backup, or a mirror.")
+                    .param("limit", maxStreamBytes);
+        }
+        rows.lockOrganization(scope);
+        if (rows.of(scope, stream.account()).size() >= MAX_PER_ACCOUNT) {
+            throw ProblemException.of(
+                            ErrorCode.STATE_CONFLICT,
+                            "An account keeps at most " + MAX_PER_ACCOUNT + " snapshots. Delete one first.")
+                    .param("limit", MAX_PER_ACCOUNT);
+        }
+        SnapshotEntity row = new SnapshotEntity();
+        row.id = ids.next("snap");
+        row.orgId = scope.orgId();
+        row.accountId = stream.account();
+        row.stream = stream.name();
+        row.region = regions.several() ? StreamPlace.region(stream.info()).orElse(null) : null;
+        row.description = Objects.requireNonNullElse(form.description(), "");
+        row.withConsumers = !Boolean.FALSE.equals(form.includeConsumers());
+        row.config = stream.info().path("config").toString();
+        row.messages = stream.info().at("/state/messages").asLong();
+        row.streamBytes = bytes;
+        row.createdAt = clock.instant();
+        queue(scope, row, State.CREATING);
+        rows.add(row);
+        audit.success(scope, "snapshot.created", row.path(), Map.of("stream", row.stream));
+        return Outcome.created(view(row));
+    }
+
+    Outcome<StreamSnapshot> delete(Scope scope, SnapshotEntity row) {
+        if (row.state == State.RESTORING) {
+            throw restoring();
+        }
+        StreamSnapshot before = view(row);
+        queue(scope, row, State.DELETING);
+        audit.success(scope, "snapshot.deleted", row.path(), Map.of("stream", row.stream));
+        return Outcome.deleted(before);
+    }
+
+    /** Has the broker check name, subjects and limits now, so that most refusals answer the request. Call outside a transaction. */
+    ObjectNode checkedConfig(SnapshotEntity row, SnapshotRestoreRequest form) {
+        ObjectNode config = RestoreForm.config(row.id, SnapshotEntity.parse(row.config), form);
+        if (JetStream.ifThere(() -> jetStream.streamAsKnown(row.accountId, form.name()))
+                .isPresent()) {
+            throw ProblemException.of(
+                    ErrorCode.ALREADY_EXISTS,
+                    "The name is taken, perhaps by a deleted stream that can still be restored. Choose another one.");
+        }
+        // Only a restore may make a stream that is sealed from the start.
+        var _ = (row.region == null ? jetStream : jetStream.in(row.region))
+                .check(row.accountId, "CREATE." + form.name(), config.deepCopy().without("sealed"));
+        return config;
+    }
+
+    StreamSnapshot restore(Scope scope, SnapshotEntity row, ObjectNode config) {
+        requireReady(row);
+        row.restoreConfig = config.toString();
+        row.restoredBytes = 0;
+        row.error = null;
+        queue(scope, row, State.RESTORING);
+        audit.success(
+                scope,
+                "snapshot.restored",
+                row.path(),
+                Map.of("stream", row.stream, "name", config.path("name").asText()));
+        return view(row);
+    }
+
+    private void queue(Scope scope, SnapshotEntity row, State state) {
+        row.state = state;
+        row.attempts = 0;
+        tasks.add(scope, SnapshotJobs.KIND, row.id, row.accountId, clock.instant());
+    }
+
+    static void requireReady(SnapshotEntity row) {
+        if (row.state == State.RESTORING) {
+            throw restoring();
+        }
+        if (row.state != State.READY) {
+            throw ProblemException.of(ErrorCode.STATE_CONFLICT, "Only a snapshot that is ready can be restored.");
+        }
+    }
+
+    private static ProblemException restoring() {
+        return ProblemException.of(
+                ErrorCode.OPERATION_IN_PROGRESS, "The snapshot is being restored. Try again when that has ended.");
+    }
+
+    static StreamSnapshot view(SnapshotEntity row) {
+        SnapshotRestore restore = row.restoreConfig == null
+                ? null
+                : new SnapshotRestore(
+                        SnapshotEntity.parse(row.restoreConfig).path("name").asText(),
+                        row.state == State.RESTORING ? "running" : row.error == null ? "done" : "failed",
+                        row.error,
+                        row.restoredBytes);
+        String state =
+                (row.state == State.RESTORING ? State.READY : row.state).name().toLowerCase(Locale.ROOT);
+        return new StreamSnapshot(
+                row.id,
+                row.accountId,
+                row.stream,
+                row.description,
+                row.withConsumers,
+                state,
+                row.state == State.FAILED ? row.error : null,
+                Long.toString(row.messages),
+                row.consumers,
+                row.streamBytes,
+                row.storedBytes,
+                restore,
+                row.createdAt,
+                row.takenAt,
+                Etags.ofContent(row.id + state + row.storedBytes + restore));
+    }
+}

@@ -1,0 +1,8 @@
+import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
+import { streams } from '../routes/parents';
+
+export const snapshotList = createRoute({
+  getParentRoute: () => streams,
+  path: '~snapshots',
+  component: lazyRouteComponent(() => import('./SnapshotsPage'), 'SnapshotsPage'),
+});

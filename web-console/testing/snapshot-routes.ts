@@ -1,0 +1,47 @@
+import type { Snapshot } from '../src/snapshots/api';
+import { type Answer, type Call, page } from './call';
+import { IDS, iso } from './ids';
+import type { TestingState } from './seed';
+
+const kept = new WeakMap<TestingState, Snapshot[]>();
+
+function snapshot(state: TestingState, id: number, stream: string, description: string): Snapshot {
+  const time = iso(state.now() - 3_600_000 / id);
+  return {
+    id: `snap_${id}`,
+    account_id: IDS.account,
+    stream,
+    description,
+    include_consumers: true,
+    state: 'ready',
+    error: null,
+    messages: '48210',
+    consumers: 2,
+    stream_bytes: 31_457_280,
+    stored_bytes: 9_437_184,
+    restore: null,
+    created_at: time,
+    taken_at: time,
+    etag: '"1"',
+  };
+}
+
+/** An account with streams begins with one snapshot. All work ends at once. */
+export function snapshotAnswer(state: TestingState, call: Call): Answer | null {
+  const [, kind, , part, id] = call.parts;
+  if (kind !== 'accounts' || part !== 'snapshots') return null;
+  const all = kept.get(state) ?? (state.streams.size ? [snapshot(state, 1, 'ORDERS', 'Before the migration')] : []);
+  kept.set(state, all);
+  if (call.method === 'GET') return page(all);
+  const found = all.find((one) => one.id === id);
+  if (!found) {
+    all.push(snapshot(state, all.length + 1, String(call.body.stream), String(call.body.description)));
+    return [201, all.at(-1)];
+  }
+  if (call.method === 'DELETE') {
+    all.splice(all.indexOf(found), 1);
+    return [204, null];
+  }
+  found.restore = { stream: String(call.body.name), state: 'done', error: null, sent_bytes: found.stored_bytes };
+  return [202, found];
+}
