@@ -4,7 +4,6 @@ import static io.penstock.controlplane.testing.RealClient.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.nats.client.Subscription;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Await;
@@ -13,6 +12,7 @@ import io.penstock.controlplane.testing.RealClient;
 import io.penstock.controlplane.testing.Tenant;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -66,24 +66,22 @@ class RealSnapshotsTest extends ApiTest {
         JsonNode last =
                 client.ask("$JS.API.STREAM.MSG.GET.ORDERS", "{\"seq\": 4}").path("message");
         long used = client.ask("$JS.API.INFO", "").path("storage").asLong();
-        Subscription everything = client.connection().subscribe(">");
-        client.connection().flush(RealClient.PATIENCE);
 
         String snapshot = api.post(snapshots, Map.of("stream", "ORDERS"))
                 .header("Location")
                 .replaceAll(".*/v1/", "/v1/");
         Answer ready = until(api, snapshot, "state", "ready");
 
-        client.connection().flush(RealClient.PATIENCE);
-        assertThat(everything.getPendingByteCount())
-                .as("what a subscriber of all subjects got")
-                .isLessThan(50_000);
         assertThat(List.of(ready.text("messages"), ready.text("consumers"))).containsExactly("4", "1");
         assertThat(client.ask("$JS.API.INFO", "").path("storage").asLong() - used)
                 .isGreaterThan(MESSAGES * 300_000L);
         assertThat(api.get(streams).body().path("data").findValuesAsText("name"))
                 .containsOnly("ORDERS");
         String store = "PENSTOCK_SNAPSHOT_" + ready.text("id");
+        byte[] chunk = client.ask("$JS.API.STREAM.MSG.GET." + store, "{\"seq\": 1}")
+                .at("/message/data")
+                .binaryValue();
+        assertThat(new String(chunk, StandardCharsets.ISO_8859_1)).isNotEmpty().doesNotContain("NATSARC1", "orders.0");
         assertThat(client.ask("$JS.API.STREAM.PURGE." + store, "").has("error")).isTrue();
         assertThat(client.ask("$JS.API.STREAM.DELETE." + store, "").has("error"))
                 .isTrue();

@@ -18,14 +18,20 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.security.DigestOutputStream;
+import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.function.LongConsumer;
+import javax.crypto.Cipher;
+import javax.crypto.CipherOutputStream;
+import javax.crypto.spec.IvParameterSpec;
+import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Keeps a stream's archive as the messages of another stream of the account, with the same replicas and region. So it
@@ -39,12 +45,15 @@ class NatsSnapshotStorage implements SnapshotStorage {
     /** The connection's credential ends after ten minutes. */
     private static final Duration LONGEST_LOAD = Duration.ofMinutes(9);
 
-    /** Only management connections may publish here, and no client of the tenant receives it. */
-    private static final String CHUNK_SUBJECTS = "_INBOX._penstock.snapshot.";
+    /** Clients may subscribe here without the right to read the stream, so the chunks are encrypted. */
+    private static final String CHUNK_SUBJECTS = "$PENSTOCK.snapshot.";
+
+    private static final int KEY_BYTES = 32;
 
     private final NatsBroker broker;
     private final JetStream jetStream;
     private final ObjectMapper json;
+    private final SecureRandom random = new SecureRandom();
 
     NatsSnapshotStorage(NatsBroker broker, JetStream jetStream, ObjectMapper json) {
         this.broker = broker;
@@ -61,16 +70,20 @@ class NatsSnapshotStorage implements SnapshotStorage {
         ObjectNode store = createStore(place, info);
         // The archive comes to one connection, so that must have its whole life before it.
         broker.release(place.account());
-        Taken taken = broker.withConnection(place.account(), connection -> {
+        return broker.withConnection(place.account(), connection -> {
             try {
                 Chunks chunks = new Chunks(place, store.at("/subjects/0").asText(), chunkBytes(connection), progress);
-                return receive(connection, place, info, withConsumers, chunks);
+                Taken received = receive(connection, place, info, withConsumers, chunks);
+                JsonNode sealed = api(place)
+                        .ensure(place.account(), "STREAM.UPDATE." + storeName(place), store.put("sealed", true));
+                if (sealed.at("/state/messages").asLong() != chunks.count) {
+                    throw foreignMessage();
+                }
+                return received;
             } catch (IOException e) {
                 throw ProblemException.of(ErrorCode.UNAVAILABLE, "The snapshot broke off: " + e.getMessage() + ".");
             }
         });
-        api(place).ensure(place.account(), "STREAM.UPDATE." + storeName(place), store.put("sealed", true));
-        return taken;
     }
 
     private ObjectNode createStore(Place place, JsonNode origin) {
@@ -112,7 +125,9 @@ class NatsSnapshotStorage implements SnapshotStorage {
                             request.put("no_consumers", !withConsumers))
                     .path("state");
             MessageDigest digest = sha256();
-            receiver.transferTo(new DigestOutputStream(chunks, digest));
+            byte[] key = new byte[KEY_BYTES];
+            random.nextBytes(key);
+            receiver.transferTo(new DigestOutputStream(new CipherOutputStream(chunks, cipher(key)), digest));
             chunks.flush();
             return new Taken(
                     info.path("config"),
@@ -120,7 +135,7 @@ class NatsSnapshotStorage implements SnapshotStorage {
                     withConsumers ? state.path("consumer_count").asLong() : 0,
                     state.path("bytes").asLong(),
                     chunks.stored,
-                    HexFormat.of().formatHex(digest.digest()));
+                    new Secrets(HexFormat.of().formatHex(key), HexFormat.of().formatHex(digest.digest())));
         }
     }
 
@@ -131,6 +146,7 @@ class NatsSnapshotStorage implements SnapshotStorage {
         private final ByteBuffer buffer;
         private final LongConsumer progress;
         private long stored;
+        private long count;
 
         Chunks(Place place, String subject, int chunkBytes, LongConsumer progress) {
             this.place = place;
@@ -147,9 +163,9 @@ class NatsSnapshotStorage implements SnapshotStorage {
         @Override
         public void write(byte[] bytes, int offset, int length) {
             for (int done = 0; done < length; ) {
-                int count = Math.min(length - done, buffer.remaining());
-                buffer.put(bytes, offset + done, count);
-                done += count;
+                int fitting = Math.min(length - done, buffer.remaining());
+                buffer.put(bytes, offset + done, fitting);
+                done += fitting;
                 if (!buffer.hasRemaining()) {
                     flush();
                 }
@@ -159,7 +175,11 @@ class NatsSnapshotStorage implements SnapshotStorage {
         @Override
         public void flush() {
             if (buffer.position() > 0) {
-                jetStream.publish(place.account(), subject, Map.of(), Arrays.copyOf(buffer.array(), buffer.position()));
+                JsonNode ack = jetStream.publish(
+                        place.account(), subject, Map.of(), Arrays.copyOf(buffer.array(), buffer.position()));
+                if (ack.path("seq").asLong() != ++count) {
+                    throw foreignMessage();
+                }
                 stored += buffer.position();
                 buffer.clear();
                 progress.accept(stored);
@@ -168,7 +188,7 @@ class NatsSnapshotStorage implements SnapshotStorage {
     }
 
     @Override
-    public void restore(Place place, ObjectNode config, String digest, LongConsumer progress) {
+    public void restore(Place place, ObjectNode config, Secrets secrets, LongConsumer progress) {
         String name = config.path("name").asText();
         boolean done = JetStream.ifThere(() -> jetStream.stream(place.account(), name))
                 .filter(info -> place.snapshot()
@@ -191,7 +211,8 @@ class NatsSnapshotStorage implements SnapshotStorage {
                     .call(place.account(), "STREAM.RESTORE." + name, request)
                     .path("deliver_subject")
                     .asText();
-            if (!send(connection, subject, place, chunks, progress).equals(digest)) {
+            Cipher cipher = cipher(HexFormat.of().parseHex(secrets.key()));
+            if (!send(connection, subject, place, chunks, cipher, progress).equals(secrets.digest())) {
                 // Without the last, empty chunk the node drops what it got.
                 throw damaged();
             }
@@ -201,7 +222,8 @@ class NatsSnapshotStorage implements SnapshotStorage {
     }
 
     /** Answers the digest of what was sent. */
-    private String send(Connection connection, String subject, Place place, long chunks, LongConsumer progress) {
+    private String send(
+            Connection connection, String subject, Place place, long chunks, Cipher cipher, LongConsumer progress) {
         MessageDigest digest = sha256();
         int most = chunkBytes(connection);
         long sent = 0;
@@ -212,7 +234,8 @@ class NatsSnapshotStorage implements SnapshotStorage {
                             storeName(place),
                             json.createObjectNode().put("seq", sequence))
                     .orElseThrow(NatsSnapshotStorage::damaged);
-            byte[] chunk = Base64.getDecoder().decode(message.path("data").asText());
+            byte[] chunk = cipher.update(
+                    Base64.getDecoder().decode(message.path("data").asText()));
             digest.update(chunk);
             // The account's payload limit may be lower than when the snapshot was taken.
             for (int from = 0; from < chunk.length; from += most) {
@@ -263,8 +286,27 @@ class NatsSnapshotStorage implements SnapshotStorage {
         return limit > 0 ? (int) Math.min(CHUNK_BYTES, limit) : CHUNK_BYTES;
     }
 
+    private static ProblemException foreignMessage() {
+        return ProblemException.of(
+                ErrorCode.STATE_CONFLICT, "A client published into the snapshot while it was taken.");
+    }
+
     private static ProblemException damaged() {
         return ProblemException.of(ErrorCode.STATE_CONFLICT, "The snapshot's data is missing or damaged.");
+    }
+
+    /** Counter mode encrypts and decrypts alike. A key serves one archive, and the digest in the database authenticates it. */
+    private static Cipher cipher(byte[] key) {
+        try {
+            Cipher cipher = Cipher.getInstance("AES/CTR/NoPadding");
+            cipher.init(
+                    Cipher.ENCRYPT_MODE,
+                    new SecretKeySpec(key, "AES"),
+                    new IvParameterSpec(new byte[cipher.getBlockSize()]));
+            return cipher;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JDK lacks AES", e);
+        }
     }
 
     private static MessageDigest sha256() {

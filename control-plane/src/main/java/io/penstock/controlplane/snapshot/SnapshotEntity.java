@@ -61,6 +61,9 @@ class SnapshotEntity {
 
     String digest;
 
+    @Column(name = "data_key")
+    String dataKey;
+
     @Column(name = "restore_config")
     String restoreConfig;
 

@@ -202,12 +202,17 @@ class SnapshotJobs implements DueHandler {
             row.consumers = taken.consumers();
             row.streamBytes = taken.streamBytes();
             row.storedBytes = taken.storedBytes();
-            row.digest = taken.digest();
+            row.dataKey = taken.secrets().key();
+            row.digest = taken.secrets().digest();
         };
     }
 
     private Ending restore(SnapshotEntity job, SnapshotStorage.Place place, AtomicLong progress) {
-        storage.restore(place, SnapshotEntity.parse(job.restoreConfig), job.digest, progress::set);
+        storage.restore(
+                place,
+                SnapshotEntity.parse(job.restoreConfig),
+                new SnapshotStorage.Secrets(job.dataKey, job.digest),
+                progress::set);
         return (_, row) -> {
             row.state = State.READY;
             row.restoredBytes = row.storedBytes;

@@ -15,10 +15,15 @@ public interface SnapshotStorage {
 
     /**
      * What a snapshot holds.
-     *
-     * @param digest the archive's SHA-256, in hex
      */
-    record Taken(JsonNode config, long messages, long consumers, long streamBytes, long storedBytes, String digest) {}
+    record Taken(JsonNode config, long messages, long consumers, long streamBytes, long storedBytes, Secrets secrets) {}
+
+    /**
+     * What reads a stored archive, in hex.
+     *
+     * @param digest the archive's SHA-256
+     */
+    record Secrets(String key, String digest) {}
 
     /**
      * Replaces what an earlier attempt stored.
@@ -33,7 +38,7 @@ public interface SnapshotStorage {
      *
      * @param progress hears how many bytes are sent
      */
-    void restore(Place place, ObjectNode config, String digest, LongConsumer progress);
+    void restore(Place place, ObjectNode config, Secrets secrets, LongConsumer progress);
 
     void delete(Place place);
 }

@@ -15,11 +15,11 @@ import java.util.function.LongConsumer;
 public class TestingSnapshotStorage implements SnapshotStorage {
     @Override
     public Taken take(Place place, JsonNode config, boolean withConsumers, LongConsumer progress) {
-        return new Taken(config, 1, withConsumers ? 1 : 0, 40, 20, "00");
+        return new Taken(config, 1, withConsumers ? 1 : 0, 40, 20, new Secrets("00", "00"));
     }
 
     @Override
-    public void restore(Place place, ObjectNode config, String digest, LongConsumer progress) {}
+    public void restore(Place place, ObjectNode config, Secrets secrets, LongConsumer progress) {}
 
     @Override
     public void delete(Place place) {}
