@@ -2,6 +2,7 @@ package io.penstock.admin.backup.archive;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.crypto.tink.AccessesPartialKey;
 import com.google.crypto.tink.InsecureSecretKeyAccess;
 import com.google.crypto.tink.StreamingAead;
 import com.google.crypto.tink.streamingaead.AesGcmHkdfStreamingKey;
@@ -31,6 +32,7 @@ public final class BackupKey {
     private final String id;
 
     /** @param setting names the key in an error */
+    @AccessesPartialKey
     public BackupKey(String setting, String base64) {
         byte[] key = decode(setting, base64);
         try {

@@ -30,7 +30,7 @@ final class CopyOrder {
         return infos.stream()
                 .sorted(Comparator.<JsonNode, Boolean>comparing(
                                 info -> info.at("/config/metadata").has("penstock.dead_letters"))
-                        .thenComparing(
+                        .thenComparingInt(
                                 info -> depths.get(info.at("/config/name").asText()) * (isMirror(info) ? -1 : 1)))
                 .toList();
     }
