@@ -173,8 +173,7 @@ public final class ServiceWorkload {
     /** Compares what is stored on each node and what was delivered with what was acknowledged. */
     public void check() throws IOException, JetStreamApiException, InterruptedException {
         Publishes published = log.publishes();
-        ChaosCluster.await(
-                DRAIN, () -> durable.acknowledged() >= published.acked().size());
+        drain(published.acked().size());
         Worker.stop(workers);
         durable.check(List.of(), violations);
         DeliveryCheck.check(published, durable.consumption(), 0, violations);
@@ -188,6 +187,14 @@ public final class ServiceWorkload {
         Replicas.read(cluster, STREAM, connection -> Stored.read(connection, STREAM), violations)
                 .forEach((node, entries) ->
                         PublishCheck.check(published, entries, PublishCheck.NONE_GONE, node, violations));
+    }
+
+    /** Waits for as long as the workers make progress. On a busy machine they fall far behind the publishers. */
+    private void drain(int messages) {
+        for (int before = -1; durable.acknowledged() > before && durable.acknowledged() < messages; ) {
+            before = durable.acknowledged();
+            ChaosCluster.await(DRAIN, () -> durable.acknowledged() >= messages);
+        }
     }
 
     /** What was done, by kind. */

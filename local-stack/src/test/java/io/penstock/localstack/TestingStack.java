@@ -1,0 +1,146 @@
+package io.penstock.localstack;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.localstack.process.ProcessSpec;
+import io.penstock.localstack.service.Service;
+import java.io.IOException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+
+/** A stack on random ports whose services a test starts one by one. */
+final class TestingStack implements AutoCloseable {
+    static final Path CHECKOUT = Path.of("").toAbsolutePath().getParent();
+    static final Path FIXTURES = CHECKOUT.resolve("fixtures/096f7c5");
+    static final ObjectMapper JSON = new ObjectMapper();
+    static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    final Stack stack;
+    private final Starter starter;
+
+    TestingStack(Path folder) {
+        StackHome home = StackHome.at(folder);
+        stack = new Stack(CHECKOUT, home, Ports.random(1, 1), Secrets.loadOrCreate(home.secrets()));
+        starter = new Starter(stack, new StackState(stack.ports(), new LinkedHashMap<>()), System.out);
+    }
+
+    /** Unpacks the home that the first release wrote, and returns its tenant's ids and API token. */
+    static JsonNode unpackRelease(Path folder) throws IOException, InterruptedException {
+        String archive = FIXTURES.resolve("stack-test-keys.tar.gz").toString();
+        assertThat(new ProcessBuilder("tar", "-xzf", archive, "-C", folder.toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+        return JSON.readTree(folder.resolve("tenant.json").toFile());
+    }
+
+    /** Starts PostgreSQL with the dumps that {@link #unpackRelease} left in the folder. */
+    void loadRelease(Path folder) throws IOException, SQLException {
+        start(stack.service("postgres"));
+        for (String database : List.of("account_service", "control_plane")) {
+            // The stack has made the control plane's schema already.
+            String dump = Files.readString(folder.resolve(database + ".sql"));
+            execute(database, dump.replace("CREATE SCHEMA ", "CREATE SCHEMA IF NOT EXISTS "));
+        }
+        // The token's life is the only stored value that is changed.
+        execute("control_plane", "update control_plane.api_token set expires_at = now() + interval '1 day'");
+    }
+
+    void start(Service... together) {
+        starter.startTogether(List.of(together));
+    }
+
+    void stop(String service) {
+        stop(StackState.load(stack.home().state()).services().get(service));
+    }
+
+    private static void stop(StackState.Started started) {
+        ProcessHandle process = started.alive();
+        if (process != null) {
+            process.destroy();
+            process.onExit().join();
+        }
+    }
+
+    /** A service under another name, or with another command line, without its steps after the start. */
+    record Variant(String name, Service original, UnaryOperator<ProcessSpec> change, BooleanSupplier answers)
+            implements Service {
+        @Override
+        public void prepare() {
+            original.prepare();
+        }
+
+        @Override
+        public ProcessSpec process() {
+            return change.apply(original.process());
+        }
+
+        @Override
+        public boolean ready() {
+            return answers.getAsBoolean();
+        }
+
+        @Override
+        public Duration startLimit() {
+            return Duration.ofMinutes(10);
+        }
+    }
+
+    /** Repeats a call while the API answers 503, as it does until the services have connected to the node. */
+    static JsonNode call(HttpRequest.Builder request) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            HttpResponse<String> answer = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            while (answer.statusCode() == 503 && System.nanoTime() < deadline) {
+                LockSupport.parkNanos(200_000_000);
+                answer = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            }
+            assertThat(answer.statusCode())
+                    .as("%s: %s", answer.uri(), answer.body())
+                    .isBetween(200, 201);
+            return JSON.readTree(answer.body());
+        }
+    }
+
+    static void await(String what, Callable<Boolean> condition) throws Exception {
+        long deadline = System.nanoTime() + PATIENCE.multipliedBy(2).toNanos();
+        while (!condition.call()) {
+            assertThat(deadline - System.nanoTime()).as(what).isPositive();
+            LockSupport.parkNanos(300_000_000);
+        }
+    }
+
+    private void execute(String database, String sql) throws SQLException {
+        String url = "jdbc:postgresql://127.0.0.1:" + stack.ports().postgres() + "/" + database;
+        try (Connection connection = DriverManager.getConnection(
+                        url, "postgres", stack.secrets().postgresSuperuser());
+                Statement statement = connection.createStatement()) {
+            statement.setEscapeProcessing(false);
+            statement.execute(sql);
+        }
+    }
+
+    @Override
+    public void close() {
+        StackState state = StackState.load(stack.home().state());
+        if (state != null) {
+            List.copyOf(state.services().values()).reversed().forEach(TestingStack::stop);
+        }
+    }
+}
