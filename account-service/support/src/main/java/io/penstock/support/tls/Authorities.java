@@ -13,13 +13,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.logging.Logger;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedTrustManager;
-import org.jboss.logging.Logger;
 
 /** The trusted authorities: those of a PEM file as it is now, those of the JVM, or both. Thread-safe. */
 final class Authorities {
-    private static final Logger LOG = Logger.getLogger(Authorities.class);
+    /** The JDK's, because penstock-admin uses this class without Quarkus's libraries. */
+    private static final Logger LOG = Logger.getLogger(Authorities.class.getName());
 
     private final Optional<Path> file;
     private final boolean withSystem;
@@ -55,7 +56,7 @@ final class Authorities {
                 throw new IllegalStateException("the JVM's trust store cannot be read", e);
             }
             if (!failing) {
-                LOG.errorf("%s; the earlier authorities stay in use", unusable(e));
+                LOG.severe(unusable(e) + "; the earlier authorities stay in use");
             }
             failing = true;
         }
