@@ -33,7 +33,8 @@ package_bom() {
   step "Listing the Java libraries" mvn_run -Dquick -pl "$SHIPPED_MODULES" -am "$CYCLONEDX_PLUGIN:makeAggregateBom" \
     -DexcludeArtifactId=penstock-testkit -DincludeProvidedScope=false -DoutputReactorProjects=false -Dcyclonedx.skipAttach=true \
     -DoutputFormat=json -DoutputDirectory="$work" -DoutputName=java
-  (cd "$ROOT/web-console" && npm sbom --sbom-format cyclonedx --omit dev --package-lock-only) >"$work/console.json"
+  # Not --omit dev, which also drops what tools and the console both use, such as React. The packager filters instead.
+  (cd "$ROOT/web-console" && npm sbom --sbom-format cyclonedx --package-lock-only) >"$work/console.json"
   provider=$(build_provider_for "linux_$ARCH")
   other_components "$provider" >"$work/others.tsv"
   packager bom --release "$VERSION" --components "$work/others.tsv" --into "$RELEASE/penstock-$VERSION.cdx.json" "$work"/{java,console}.json

@@ -117,7 +117,7 @@ package_provider() {
 }
 
 package_chart() {
-  command -v helm >/dev/null || conda_tool kubernetes-helm
+  command -v helm >/dev/null || conda_tool kubernetes-helm=4
   step "Packing the chart" helm package "$ROOT/deploy/helm/penstock" --version "$VERSION" --app-version "$VERSION" --destination "$RELEASE"
 }
 

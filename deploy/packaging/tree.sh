@@ -104,7 +104,7 @@ make_keycloak() {
   local home=$1/keycloak-$KEYCLOAK_VERSION options
   mkdir -p "$1"
   cp -a "$ROOT/local-stack/target/keycloak/keycloak-$KEYCLOAK_VERSION" "$home"
-  rm -r "$home"/bin/{client,kcadm.*,kcreg.*,*.bat}
+  rm -r "$home"/bin/{client,kcadm.sh,kcreg.sh,*.bat}
   mapfile -t options <"$PACKAGING/keycloak-build-options"
   step "Building Keycloak" env JAVA_HOME="$STAGE/runtime" JAVA_OPTS="-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1" \
     "$home/bin/kc.sh" build "${options[@]}"

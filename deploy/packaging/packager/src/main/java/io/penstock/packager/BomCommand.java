@@ -64,7 +64,9 @@ final class BomCommand implements Callable<Integer> {
         for (Path file : bills) {
             Bom bill = new JsonParser().parse(file.toFile());
             direct.add(bill.getMetadata().getComponent());
-            bill.getComponents().forEach(component -> components.putIfAbsent(component.getBomRef(), component));
+            bill.getComponents().stream()
+                    .filter(BomCommand::shipped)
+                    .forEach(component -> components.putIfAbsent(component.getBomRef(), component));
             bill.getDependencies().forEach(dependency -> dependencies.putIfAbsent(dependency.getRef(), dependency));
         }
         for (String line : Files.readAllLines(others)) {
@@ -81,8 +83,20 @@ final class BomCommand implements Callable<Integer> {
         bom.setSerialNumber("urn:uuid:" + UUID.randomUUID());
         bom.setMetadata(metadata);
         bom.setComponents(new ArrayList<>(components.values()));
+        dependencies.keySet().removeIf(ref -> !components.containsKey(ref) && !ref.equals(parts.getRef()));
+        for (Dependency dependency : dependencies.values()) {
+            if (dependency.getDependencies() != null) {
+                dependency.getDependencies().removeIf(needed -> !components.containsKey(needed.getRef()));
+            }
+        }
         bom.setDependencies(new ArrayList<>(dependencies.values()));
         return bom;
+    }
+
+    private static boolean shipped(Component component) {
+        return component.getProperties() == null
+                || component.getProperties().stream()
+                        .noneMatch(property -> property.getName().equals("cdx:npm:package:development"));
     }
 
     private static Component component(String address, String licence) throws MalformedPackageURLException {

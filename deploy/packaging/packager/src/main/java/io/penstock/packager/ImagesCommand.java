@@ -103,27 +103,21 @@ final class ImagesCommand implements Callable<Integer> {
     private List<FileEntriesLayer> layers(Image image) throws IOException {
         List<FileEntriesLayer> layers = new ArrayList<>();
         Set<Path> taken = new HashSet<>();
+        // A tmpfs or a new volume takes the owner and the mode of the folder that it is mounted on.
+        Path empty = Files.createDirectories(cache.resolve("empty"));
         if (system != null) {
-            layers.add(layer(system, ROOT, taken, "").build());
+            layers.add(layer(system, ROOT, taken, "")
+                    .addEntry(empty, ROOT.resolve("tmp"), FilePermissions.fromOctalString("777"), TIME, USER)
+                    .build());
         }
         layers.add(layer(tree, PREFIX, taken, "lib/runtime").build());
         for (String path : image.layers()) {
             layers.add(layer(tree, PREFIX, taken, path).build());
         }
-        // A tmpfs or a new volume takes the owner and the mode of the folder that it is mounted on.
-        Path empty = Files.createDirectories(cache.resolve("empty"));
-        layers.add(layer(
-                        tree,
-                        PREFIX,
-                        taken,
-                        "bin/" + image.program(),
-                        "LICENSE",
-                        "VERSION",
-                        "share/plans.yaml",
-                        "share/keycloak",
-                        "share/sql")
+        layers.add(layer(tree, PREFIX, taken, "LICENSE", "VERSION", "share/plans.yaml", "share/keycloak", "share/sql")
+                .build());
+        layers.add(layer(tree, PREFIX, taken, "bin/" + image.program())
                 .addEntry(empty, ROOT.resolve("data"), FilePermissions.fromOctalString("770"), TIME, USER)
-                .addEntry(empty, ROOT.resolve("tmp"), FilePermissions.fromOctalString("777"), TIME, USER)
                 .build());
         return layers;
     }
