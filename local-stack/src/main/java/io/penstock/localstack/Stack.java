@@ -22,10 +22,10 @@ import java.util.stream.Stream;
 /**
  * The parts of the product on one machine and what they share.
  *
- * @param checkout where the built programs are
+ * @param root the checkout or the unpacked archive
  * @param home where data, logs and state are
  */
-public record Stack(Path checkout, StackHome home, Ports ports, Secrets secrets) {
+public record Stack(Path root, StackHome home, Ports ports, Secrets secrets) {
     /** The JetStream domain of every node, by which leaf nodes reach the streams here. */
     public static final String DOMAIN = "penstock";
 
@@ -33,7 +33,7 @@ public record Stack(Path checkout, StackHome home, Ports ports, Secrets secrets)
     static final List<String> REGION_NAMES = List.of("east", "west");
 
     public Programs programs() {
-        return Programs.at(checkout);
+        return Programs.at(root);
     }
 
     /** The names of the services that must be ready before this one starts. They precede it in {@link #services}. */

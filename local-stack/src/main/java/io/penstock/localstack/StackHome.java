@@ -14,7 +14,7 @@ import java.nio.file.Path;
  *      admin.properties  the settings of penstock-admin for this stack (0600)
  *      logs/NAME.log     one log a service
  *      data/NAME/        what survives down and up
- *      cache/            unpacked PostgreSQL, optimised Keycloak
+ *      cache/            unpacked PostgreSQL, Keycloak's folder
  * </pre>
  */
 public record StackHome(Path root) {

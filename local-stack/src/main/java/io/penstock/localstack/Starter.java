@@ -102,7 +102,8 @@ final class Starter {
                 throw new StackException(service.name() + " did not answer within "
                         + service.startLimit().toSeconds() + " s. Its log, " + log + ", ends with:\n" + tail(log));
             }
-            LockSupport.parkNanos(POLL_NANOS);
+            // Each probe costs a starting service time and a log line, so a slow one is asked less often.
+            LockSupport.parkNanos(Math.clamp((System.nanoTime() - begin) / 30, POLL_NANOS, 10 * POLL_NANOS));
         }
     }
 

@@ -70,9 +70,9 @@ final class UpCommand implements Callable<Integer> {
                     + state.ports().regions() + " and keeps that; another number needs another --home");
         }
         state = new StackState(state.ports().completed(), state.services());
-        Path checkout = Programs.launchedFrom();
-        Preflight.check(checkout, folder, state);
-        Stack stack = new Stack(checkout, folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));
+        Path root = Programs.launchedFrom();
+        Preflight.check(root, folder, state);
+        Stack stack = new Stack(root, folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));
         AdminSettings.write(stack);
         if (only != null) {
             new Starter(stack, state, System.out).startTogether(stack.withNeeds(stack.service(only)));

@@ -78,6 +78,7 @@ public final class BrokerNode implements Service {
                   allow_delete: true
                 }
                 include "%s"
+                watch_operator: true
                 %s""".formatted(
                         name(),
                         zone(index),
