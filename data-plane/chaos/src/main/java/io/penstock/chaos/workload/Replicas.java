@@ -18,12 +18,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Compares the replicas of a cluster that is whole and at rest. */
 final class Replicas {
     private static final Duration STEP = Duration.ofSeconds(5);
     private static final Duration CATCH_UP = Duration.ofMinutes(1);
+    private static final int UNAVAILABLE = 503;
     private static final List<String> OF_A_STREAM =
             List.of("messages", "bytes", "first_seq", "last_seq", "num_subjects", "num_deleted");
     private static final List<String> OF_A_CONSUMER = List.of(
@@ -83,6 +85,22 @@ final class Replicas {
                 .toString();
     }
 
+    /** An election makes JetStream unavailable for a moment, so a read that meets one begins again. */
+    private static List<Entry> readAgain(Connection connection, Reader reader)
+            throws IOException, JetStreamApiException, InterruptedException {
+        long deadline = System.nanoTime() + CATCH_UP.toNanos();
+        while (true) {
+            try {
+                return reader.read(connection);
+            } catch (JetStreamApiException e) {
+                if (e.getErrorCode() != UNAVAILABLE || System.nanoTime() - deadline > 0) {
+                    throw e;
+                }
+                LockSupport.parkNanos(STEP.toNanos());
+            }
+        }
+    }
+
     /** What each node holds of a stream, read by making it the leader; the messages are compared. */
     static Map<String, List<Entry>> read(ChaosCluster cluster, String stream, Reader reader, Violations violations)
             throws IOException, JetStreamApiException, InterruptedException {
@@ -96,7 +114,7 @@ final class Replicas {
                     .toList();
             for (String node : nodes) {
                 if (lead(client.nats(), stream, node)) {
-                    byNode.put(node, reader.read(client.nats()));
+                    byNode.put(node, readAgain(client.nats(), reader));
                 } else {
                     violations.stuck("%s does not become the leader of %s".formatted(node, stream));
                 }
