@@ -1,28 +1,25 @@
 package io.penstock.localstack;
 
+import static io.penstock.localstack.TestingStack.FIXTURES;
+import static io.penstock.localstack.TestingStack.JSON;
+import static io.penstock.localstack.TestingStack.PATIENCE;
+import static io.penstock.localstack.TestingStack.call;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -44,11 +41,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("try") // Closing a jnats connection may throw InterruptedException.
 class ReleasedStackTest {
-    private static final Path CHECKOUT = Path.of("").toAbsolutePath().getParent();
-    private static final Path FIXTURES = CHECKOUT.resolve("fixtures/096f7c5");
-    private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
-
     /** Fields that move without a tenant's change: with the clock, or when the present version sends claims again. */
     private static final Set<String> TRANSIENT =
             Set.of("etag", "sync", "cluster", "last_used_at", "last_active", "_nats.ver", "_nats.level");
@@ -56,47 +48,25 @@ class ReleasedStackTest {
     @TempDir
     private static Path folder;
 
+    private static TestingStack running;
     private static Stack stack;
     private static JsonNode tenant;
 
     @BeforeAll
     static void start() throws Exception {
-        String archive = FIXTURES.resolve("stack-test-keys.tar.gz").toString();
-        assertThat(new ProcessBuilder("tar", "-xzf", archive, "-C", folder.toString())
-                        .start()
-                        .waitFor())
-                .isZero();
-        tenant = JSON.readTree(folder.resolve("tenant.json").toFile());
-        StackHome home = StackHome.at(folder);
-        stack = new Stack(CHECKOUT, home, Ports.random(1, 1), Secrets.loadOrCreate(home.secrets()));
-        Starter starter = new Starter(stack, new StackState(stack.ports(), new LinkedHashMap<>()), System.out);
-        starter.start(stack.service("postgres"));
-        for (String database : List.of("account_service", "control_plane")) {
-            // The stack has made the control plane's schema already.
-            String dump = Files.readString(folder.resolve(database + ".sql"));
-            execute(database, dump.replace("CREATE SCHEMA ", "CREATE SCHEMA IF NOT EXISTS "));
-        }
-        // The token's life is the only stored value that the test changes.
-        execute("control_plane", "update control_plane.api_token set expires_at = now() + interval '1 day'");
+        tenant = TestingStack.unpackRelease(folder);
+        running = new TestingStack(folder);
+        stack = running.stack;
+        running.loadRelease(folder);
         // The node comes first, so that it has only its resolver folder to know the accounts from.
         for (String service : List.of("node-a", "account-service", "billing", "control-plane")) {
-            starter.start(stack.service(service));
+            running.start(stack.service(service));
         }
     }
 
     @AfterAll
     static void stop() {
-        StackState state = StackState.load(StackHome.at(folder).state());
-        if (state == null) {
-            return;
-        }
-        for (StackState.Started started : List.copyOf(state.services().values()).reversed()) {
-            ProcessHandle process = started.alive();
-            if (process != null) {
-                process.destroy();
-                process.onExit().join();
-            }
-        }
+        running.close();
     }
 
     @Test
@@ -211,31 +181,5 @@ class ReleasedStackTest {
         return HttpRequest.newBuilder(URI.create(stack.consoleUrl() + path))
                 .timeout(PATIENCE)
                 .header("Authorization", "Bearer " + tenant.path("token").asText());
-    }
-
-    /** Repeats a call while the API answers 503, as it does until the services have connected to the node. */
-    private static JsonNode call(HttpRequest.Builder request) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        try (HttpClient client = HttpClient.newHttpClient()) {
-            HttpResponse<String> answer = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            while (answer.statusCode() == 503 && System.nanoTime() < deadline) {
-                LockSupport.parkNanos(200_000_000);
-                answer = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            }
-            assertThat(answer.statusCode())
-                    .as("%s: %s", answer.uri(), answer.body())
-                    .isBetween(200, 201);
-            return JSON.readTree(answer.body());
-        }
-    }
-
-    private static void execute(String database, String sql) throws SQLException {
-        String url = "jdbc:postgresql://127.0.0.1:" + stack.ports().postgres() + "/" + database;
-        try (java.sql.Connection connection = DriverManager.getConnection(
-                        url, "postgres", stack.secrets().postgresSuperuser());
-                Statement statement = connection.createStatement()) {
-            statement.setEscapeProcessing(false);
-            statement.execute(sql);
-        }
     }
 }
