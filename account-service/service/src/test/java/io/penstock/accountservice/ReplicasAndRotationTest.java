@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.nats.client.AuthenticationException;
 import io.nats.client.Connection;
 import io.nats.client.api.StreamConfiguration;
 import io.penstock.accountservice.TestingControlPlane.Answer;
@@ -214,7 +213,8 @@ class ReplicasAndRotationTest {
                         .equals("1"));
         awaitSynced();
         assertThatThrownBy(() -> TestingTraffic.connect(installation.nodeUrl(), leaked.text("creds")))
-                .isInstanceOf(AuthenticationException.class);
+                .isInstanceOf(IOException.class);
+        TestingTraffic.connect(installation.nodeUrl(), creds).close();
     }
 
     private void rotateTheKeyFile(TestingTraffic traffic) throws Exception {

@@ -102,7 +102,7 @@ final class TestingInstallation implements AutoCloseable {
                 .ignoreExceptions()
                 .untilAsserted(() -> {
                     HttpResponse<String> answer = http.send(request, HttpResponse.BodyHandlers.ofString());
-                    assertThat(answer.statusCode() + " " + answer.body())
+                    assertThat(answer.statusCode() + " " + answer.body().replaceAll("\":\\s*", "\": "))
                             .startsWith(status + " ")
                             .contains(text);
                 });

@@ -1,6 +1,7 @@
 package io.penstock.accountservice.replica;
 
 import io.penstock.accountservice.custody.Custody;
+import io.penstock.accountservice.custody.VaultAwayException;
 import io.penstock.accountservice.custody.VaultException;
 import io.penstock.accountservice.operator.OperatorBootstrap;
 import io.penstock.accountservice.operator.OperatorKeys;
@@ -37,6 +38,7 @@ public class KeyWatch implements HealthCheck {
     // Guarded by this.
     private boolean opened;
     private boolean stopped;
+    private boolean missedLastCheck;
     private final Custody custody;
     private final OperatorBootstrap bootstrap;
     private final OperatorKeys operatorKeys;
@@ -88,7 +90,7 @@ public class KeyWatch implements HealthCheck {
     }
 
     private void plan(Runnable onOpened) {
-        Duration pause = problem == null ? INTERVAL : RETRY_PAUSE;
+        Duration pause = problem == null && !missedLastCheck ? INTERVAL : RETRY_PAUSE;
         var _ = timer.schedule(() -> round(onOpened), pause.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -107,7 +109,14 @@ public class KeyWatch implements HealthCheck {
                         custody.dataKeys().wrappingKeyIds());
             }
             problem = null;
+            missedLastCheck = false;
         } catch (VaultException e) {
+            // One slow answer of Vault must not take all replicas out of service.
+            if (e instanceof VaultAwayException && problem == null && !missedLastCheck) {
+                missedLastCheck = true;
+                LOG.warnf("the keys could not be checked: %s", e.getMessage());
+                return;
+            }
             if (!e.getMessage().equals(problem)) {
                 LOG.errorf("not ready: %s", e.getMessage());
             }
