@@ -29,7 +29,8 @@ let passed = false;
 const started: ChildProcess[] = [];
 
 function environment(command: Command) {
-  return { PATH: process.env.PATH, PENSTOCK_JAVA_OPTS: '-XX:TieredStopAtLevel=1 -Xmx384m', ...command.env };
+  const flags = `-XX:TieredStopAtLevel=1 -Xmx384m ${command.env?.PENSTOCK_JAVA_OPTS ?? ''}`;
+  return { PATH: process.env.PATH, ...command.env, PENSTOCK_JAVA_OPTS: flags };
 }
 
 function run(command: Command): string {
