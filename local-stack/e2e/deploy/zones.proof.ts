@@ -6,7 +6,7 @@ import { downloadCredential } from '../support/credentials.ts';
 import { client } from '../support/nats.ts';
 import { addresses, useAddresses } from '../support/stack.ts';
 import { type Tenant, tenant } from '../support/tenants.ts';
-import { apply, kubectl, pods, release, startCluster, zoneOf, ZONES } from './kubernetes/cluster.ts';
+import { apply, helm, kubectl, pods, release, startCluster, zoneOf, ZONES } from './kubernetes/cluster.ts';
 import {
   ask,
   killZone,
@@ -105,6 +105,9 @@ test.beforeAll(async ({ browser }) => {
   ZONES.forEach(reviveZone);
   await once('release', async () => {
     makeSecrets();
+    // An earlier run in this folder may have ended in the hook.
+    await helm(['uninstall', 'penstock', '--ignore-not-found']);
+    await runUntil('no pods', async () => (await pods()).every((pod) => !COMPONENTS.includes(component(pod))));
     const { ok, output } = await release(syncPods, VALUES);
     expect(ok, output).toBe(true);
   });

@@ -27,7 +27,8 @@ export async function api<T>(method: string, path: string, body?: object): Promi
   const type = method === 'PATCH' ? 'application/strategic-merge-patch+json' : 'application/json';
   const response = await fetch(SERVER + path, {
     method,
-    headers: { Authorization: `Bearer ${secret('kubernetes')}`, 'Content-Type': type },
+    // Unpacking an image blocks this process for longer than the server keeps an idle connection.
+    headers: { Authorization: `Bearer ${secret('kubernetes')}`, 'Content-Type': type, Connection: 'close' },
     body: JSON.stringify(body),
   });
   const text = await response.text();

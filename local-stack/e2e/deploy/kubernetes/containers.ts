@@ -134,6 +134,7 @@ function unpack(image: string): string {
 
 async function environment(pod: Pod, variables: Variable[]): Promise<Map<string, string>> {
   const env = new Map([
+    ['HOSTNAME', pod.metadata.name],
     ['KUBERNETES_SERVICE_HOST', OUTSIDE],
     ['KUBERNETES_SERVICE_PORT', String(API_PORT)],
   ]);

@@ -6,8 +6,12 @@ import { forget, pods, report, zoneOf } from './cluster.ts';
 import { RuncContainer } from './containers.ts';
 import { inHome, once } from './machine.ts';
 import { addressOf, cutOff, reconnect } from './network.ts';
-import { isReady, type Pod, portOf, type Probe } from './objects.ts';
+import { component, isReady, type Pod, portOf, type Probe } from './objects.ts';
 import { syncVolumes } from './volumes.ts';
+
+/** On a busy machine a start can miss a time-out, such as that of its first connection to the database. */
+const MAX_STARTS = 3;
+const failedStarts: string[] = [];
 
 export function containersOf(pod: Pod): RuncContainer[] {
   return [...(pod.spec.initContainers ?? []), ...pod.spec.containers].map((spec) => new RuncContainer(pod, spec));
@@ -33,16 +37,18 @@ export async function passes(pod: Pod, probe: Probe | undefined): Promise<boolea
   return probe?.httpGet.scheme === 'HTTPS' && (await ask(pod, probe.httpGet.port, probe.httpGet.path)).status === 200;
 }
 
-/**
- * Takes every pod one step further. A container that fails is an error; the next call starts it again, so that a
- * second run of the proof in the same folder goes on with a rebuilt image.
- */
+/** Takes every pod one step further. It throws when a ready pod's container ends, or another keeps failing to start. */
 export async function syncPods(): Promise<void> {
   const failures: string[] = [];
+  // One workload starts at a time, with all its replicas: twelve JVMs at once miss their time-outs on two cores.
+  let starting: string | undefined;
   for (const pod of await pods()) {
     if (!pod.spec.nodeName || existsSync(inHome('dead', zoneOf(pod)))) continue;
     if (pod.metadata.deletionTimestamp) await stopPod(pod);
-    else if (pod.status.phase !== 'Succeeded') await runPod(pod, failures);
+    else if (pod.status.phase !== 'Succeeded' && (starting ?? component(pod)) === component(pod)) {
+      await runPod(pod, failures);
+      if (!isReady(pod)) starting = component(pod);
+    }
   }
   if (failures.length > 0) throw new Error(failures.join('\n'));
 }
@@ -59,9 +65,12 @@ async function runPod(pod: Pod, failures: string[]): Promise<void> {
       return report(pod, main ? 'Running' : 'Pending', main && (await passes(pod, container.spec.readinessProbe)));
     }
     if (state !== 0 || sidecar || (main && pod.spec.restartPolicy === 'Always')) {
-      failures.push(
-        `${pod.metadata.name}/${container.spec.name} ended with ${state}:\n${container.log().slice(-3000)}`,
-      );
+      const name = `${pod.metadata.name}/${container.spec.name}`;
+      failedStarts.push(name);
+      process.stdout.write(`    ${name} ended with ${state}\n`);
+      if (isReady(pod) || failedStarts.filter((earlier) => earlier === name).length >= MAX_STARTS) {
+        failures.push(`${name} ended with ${state}:\n${container.log().slice(-3000)}`);
+      }
       return container.reset();
     }
   }
