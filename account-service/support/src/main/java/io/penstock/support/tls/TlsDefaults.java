@@ -5,6 +5,8 @@ import io.smallrye.config.ConfigSourceInterceptorContext;
 import io.smallrye.config.ConfigValue;
 import io.smallrye.config.SmallRyeConfigBuilder;
 import io.smallrye.config.SmallRyeConfigBuilderCustomizer;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -48,6 +50,19 @@ public final class TlsDefaults implements SmallRyeConfigBuilderCustomizer {
             // A mailer with a named configuration would begin with TLS instead of STARTTLS.
             ConfigValue ssl = context.proceed("quarkus.mailer.ssl");
             return value(name, isSet(ssl) ? ssl.getValue() : "false");
+        }
+
+        /** Quarkus does not match the variables of these keys to its map of pairs, unless it is told their names. */
+        @Override
+        public Iterator<String> iterateNames(ConfigSourceInterceptorContext context) {
+            Set<String> names = new LinkedHashSet<>();
+            context.iterateNames().forEachRemaining(names::add);
+            for (String name : List.of("quarkus.tls.key-store.pem.0.cert", "quarkus.tls.key-store.pem.0.key")) {
+                if (isSet(context.proceed(name))) {
+                    names.add(name);
+                }
+            }
+            return names.iterator();
         }
 
         private static boolean isSet(ConfigValue value) {

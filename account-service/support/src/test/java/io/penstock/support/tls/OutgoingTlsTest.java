@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.nats.client.ErrorListener;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.smallrye.config.EnvConfigSource;
 import io.smallrye.config.PropertiesConfigSource;
 import io.smallrye.config.SmallRyeConfig;
 import io.smallrye.config.SmallRyeConfigBuilder;
@@ -150,6 +151,17 @@ class OutgoingTlsTest {
         assertThat(config.getValue("quarkus.mailer.tls", Boolean.class)).isFalse();
         assertThat(config(Map.of(TlsDefaults.CA_FILE, "ca.pem", oidc, "own")).getValue(oidc, String.class))
                 .isEqualTo("own");
+    }
+
+    @Test
+    void namesTheListenersPairWhenVariablesSetIt() {
+        SmallRyeConfig config = new SmallRyeConfigBuilder()
+                .withSources(new EnvConfigSource(Map.of("QUARKUS_TLS_KEY_STORE_PEM_0_CERT", "tls.crt"), 300))
+                .withCustomizers(new TlsDefaults())
+                .build();
+        assertThat(config.getPropertyNames())
+                .contains("quarkus.tls.key-store.pem.0.cert")
+                .doesNotContain("quarkus.tls.key-store.pem.0.key");
     }
 
     private static SmallRyeConfig config(Map<String, String> values) {
