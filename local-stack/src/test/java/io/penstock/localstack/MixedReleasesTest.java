@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas of the previous release, whose built checkout {@code penstock.previous} names, beside those of this one. */
@@ -24,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MixedReleasesTest {
     private static final List<String> ORDER = List.of("account-service", "control-plane", "billing");
 
-    @TempDir
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
     private JsonNode tenant;
@@ -76,6 +77,7 @@ class MixedReleasesTest {
                 spec -> {
                     Map<String, String> variables = new HashMap<>(spec.environment());
                     variables.put("QUARKUS_FLYWAY_IGNORE_FUTURE_MIGRATIONS", "true");
+                    variables.put("QUARKUS_DATASOURCE_JDBC_ACQUISITION_TIMEOUT", "60s");
                     return new ProcessSpec(spec.command(), spec.folder(), variables);
                 },
                 service::ready);

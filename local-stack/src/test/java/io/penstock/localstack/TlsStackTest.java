@@ -212,7 +212,14 @@ class TlsStackTest {
 
     private static void renew(String holder, int port, String authority, String host) throws Exception {
         Certificate renewed = secure.certificates.issue(holder, authority, host);
-        await(holder + " serves the new certificate", () -> served(holder, port).equals(renewed));
+        await(holder + " serves the new certificate", () -> {
+            try {
+                return served(holder, port).equals(renewed);
+            } catch (IOException _) {
+                // Vert.x closes a connection that arrives during the swap.
+                return false;
+            }
+        });
     }
 
     private static Certificate served(String holder, int port) throws Exception {
