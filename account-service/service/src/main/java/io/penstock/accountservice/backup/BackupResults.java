@@ -32,12 +32,13 @@ public class BackupResults implements GaugeSource {
         if (result == null || result.failed() == null || result.bytes() < 0 || result.seconds() < 0) {
             throw ProblemException.invalid("a result needs failed, and bytes and seconds cannot be negative");
         }
-        entities.createNativeQuery("update backup_state set attempted_at = ?1, failed = ?2")
+        entities.createNativeQuery("update {h-schema}backup_state set attempted_at = ?1, failed = ?2")
                 .setParameter(1, clock.instant())
                 .setParameter(2, result.failed())
                 .executeUpdate();
         if (!result.failed()) {
-            entities.createNativeQuery("update backup_state set succeeded_at = attempted_at, bytes = ?1, seconds = ?2")
+            entities.createNativeQuery(
+                            "update {h-schema}backup_state set succeeded_at = attempted_at, bytes = ?1, seconds = ?2")
                     .setParameter(1, result.bytes())
                     .setParameter(2, result.seconds())
                     .executeUpdate();
@@ -61,7 +62,7 @@ public class BackupResults implements GaugeSource {
                         select coalesce(extract(epoch from attempted_at), 0) as attempted, cast(failed as integer) as failed,
                           coalesce(extract(epoch from succeeded_at), 0) as succeeded, bytes, seconds,
                           cast(restoring as integer) as restoring
-                        from backup_state""").getSingleResult();
+                        from {h-schema}backup_state""").getSingleResult();
         gauges.add(
                 "penstock_backup_last_attempt_timestamp_seconds",
                 "When the last backup ended; 0 before the first.",

@@ -17,8 +17,8 @@ public class RestoreState {
 
     @Transactional
     public boolean inProgress() {
-        return (Boolean)
-                entities.createNativeQuery("select restoring from backup_state").getSingleResult();
+        return (Boolean) entities.createNativeQuery("select restoring from {h-schema}backup_state")
+                .getSingleResult();
     }
 
     /** Keeps the other services away from the nodes, where they would take missing streams for deleted ones. */
@@ -33,8 +33,8 @@ public class RestoreState {
      * restore after its revision was raised.
      */
     public void end() {
-        update("update backup_state set restoring = false");
-        update("update account set revision = revision + 1 where state <> 'DELETED'");
+        update("update {h-schema}backup_state set restoring = false");
+        update("update {h-schema}account set revision = revision + 1 where state <> 'DELETED'");
     }
 
     private void update(String sql) {

@@ -84,6 +84,8 @@ public record Database(String service, String url, String user, String password)
         properties.setProperty("password", password);
         properties.setProperty("ApplicationName", "penstock-admin");
         properties.setProperty("tcpKeepAlive", "true");
+        // Values are compared as the text that the server sends.
+        properties.setProperty("binaryTransfer", "false");
         Connection connection;
         try {
             connection = DriverManager.getConnection("jdbc:" + url, properties);

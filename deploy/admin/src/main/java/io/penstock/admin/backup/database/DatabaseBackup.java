@@ -13,7 +13,8 @@ public final class DatabaseBackup implements AutoCloseable {
     private static final int MAX_SNAPSHOT_ATTEMPTS = 20;
 
     /** Changes whenever an account is added or its claims change. */
-    private static final String ACCOUNTS_VERSION = "select count(*) || ' ' || coalesce(sum(revision), 0) from account";
+    private static final String ACCOUNTS_VERSION =
+            "select count(*) || ' ' || coalesce(sum(revision), 0) from account_service.account";
 
     private static final String ROLES = """
             select distinct r.rolname from pg_shdepend d join pg_roles r on r.oid = d.refobjid
@@ -72,7 +73,7 @@ public final class DatabaseBackup implements AutoCloseable {
 
     /** The public key of the operator whose database this is. */
     public String operator() {
-        return lock.value("select public_key from operator");
+        return lock.value("select public_key from account_service.operator");
     }
 
     /**

@@ -145,9 +145,9 @@ public final class DatabaseRestore {
                 }
                 session.run("begin");
                 if (dump.database().equals(Database.ACCOUNT_SERVICE)) {
-                    session.run("update backup_state set restoring = " + holdAccounts);
+                    session.run("update account_service.backup_state set restoring = " + holdAccounts);
                     // Signs all claims again, so that they also replace newer ones on nodes that survived.
-                    session.run("update account set revision = revision + 1 where state <> 'DELETED'");
+                    session.run("update account_service.account set revision = revision + 1 where state <> 'DELETED'");
                 }
                 mark(session, Stage.DATABASES_RESTORED);
                 session.run("commit");

@@ -47,12 +47,19 @@ public final class Installation {
     public Installation(Settings settings) {
         try {
             List<URI> urls = Stream.of(settings.required("account-service.url").split("\\s*,\\s*"))
-                    .map(URI::create)
+                    .map(Installation::url)
                     .toList();
             this.client = new AccountServiceClient(urls, Trust.caFile(settings), settings.required("operator-secret"));
         } catch (IllegalArgumentException e) {
             throw new AdminException(e.getMessage(), e);
         }
+    }
+
+    private static URI url(String text) {
+        if (!text.matches("(?i)https?://[^/]+/?")) {
+            throw new AdminException("account-service.url must be like https://host:8443, not \"" + text + "\"");
+        }
+        return URI.create(text);
     }
 
     public Overview overview() throws IOException {
