@@ -50,7 +50,7 @@ class TracesTest {
     @Test
     void sendsARequestAndItsUnansweredCallWithoutTheirAddresses() throws Exception {
         CompletableFuture<String> received = new CompletableFuture<>();
-        HttpServer receiver = HttpServer.create(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0), 0);
+        HttpServer receiver = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         receiver.createContext("/v1/traces", exchange -> {
             received.complete(exchange.getRequestHeaders().getFirst("Api-Key")
                     + new String(exchange.getRequestBody().readAllBytes(), ISO_8859_1));
