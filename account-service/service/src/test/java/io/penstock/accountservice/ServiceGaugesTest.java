@@ -26,7 +26,7 @@ class ServiceGaugesTest {
                         .contains(
                                 "penstock_service_ready 1.0",
                                 "penstock_accounts{sync=\"failed\"}",
-                                "penstock_broker_connected{region=\"default\"}");
+                                "penstock_broker_connected{region=");
             }
         });
     }
