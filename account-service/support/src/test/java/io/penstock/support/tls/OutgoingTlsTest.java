@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -159,7 +160,9 @@ class OutgoingTlsTest {
                 .withSources(new EnvConfigSource(Map.of("QUARKUS_TLS_KEY_STORE_PEM_0_CERT", "tls.crt"), 300))
                 .withCustomizers(new TlsDefaults())
                 .build();
-        assertThat(config.getPropertyNames())
+        List<String> names = new ArrayList<>();
+        config.getPropertyNames().forEach(names::add);
+        assertThat(names)
                 .contains("quarkus.tls.key-store.pem.0.cert")
                 .doesNotContain("quarkus.tls.key-store.pem.0.key");
     }
