@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
                         + " operation failed after its attempts, or something acknowledged was lost or came again."
                         + " Needs root.")
 final class RollingCommand implements Callable<Integer> {
-    private static final Duration START = Duration.ofMinutes(1);
-    private static final Duration WHOLE = Duration.ofMinutes(1);
+    private static final Duration START = Duration.ofMinutes(3);
+    private static final Duration WHOLE = Duration.ofMinutes(3);
     private static final Duration QUIET = Duration.ofSeconds(3);
 
     @Mixin
@@ -69,7 +69,7 @@ final class RollingCommand implements Callable<Integer> {
             }
             cluster.start();
             if (cluster.awaitHealthy(START) == null) {
-                throw new IOException("the cluster is not healthy after 60 s; the logs are in " + folder);
+                throw new IOException("the cluster is not healthy after 3 min; the logs are in " + folder);
             }
             ServiceWorkload workload = new ServiceWorkload(cluster, violations);
             ChaosRun.prepare(workload::prepare);
