@@ -18,7 +18,7 @@ import {
   syncPods,
 } from './kubernetes/kubelet.ts';
 import { connectWith, Publishers, Repeater } from './kubernetes/load.ts';
-import { certificate, once, run } from './kubernetes/machine.ts';
+import { certificate, inHome, once, run } from './kubernetes/machine.ts';
 import { addressOf, BALANCER, HOSTS, makeZones, routeServices, TENANT } from './kubernetes/network.ts';
 import { component, isReady, type Pod, portOf } from './kubernetes/objects.ts';
 import {
@@ -55,7 +55,6 @@ const VALUES = {
 
 let ada: Tenant;
 
-test.describe.configure({ mode: 'serial' });
 // The browser does not know the proof's authority; every other client verifies the certificates.
 test.use({ ignoreHTTPSErrors: true });
 
@@ -178,15 +177,17 @@ test("nodes and the control plane see the tenant's own address", async () => {
   expect([...new Set(audit.data.flatMap(({ ip }) => ip ?? []))]).toEqual([TENANT]);
 });
 
-test('the session works on every replica, and billing reads the nodes’ usage', async () => {
+test('the session works on every replica, and billing reads the usage reports', async () => {
   const cookies = (await ada.context.cookies(CONSOLE)).map(({ name, value }) => `${name}=${value}`).join('; ');
   for (const pod of await pods('control-plane')) {
     const replica = `${HOSTS.console}:443:${addressOf(zoneOf(pod))}:${portOf(pod, 'https')}`;
     const asBalancer = ['--haproxy-protocol', '--interface', BALANCER, '--connect-to', replica];
-    expect(run('curl', ['-sS', ...asBalancer, '--cookie', cookies, `${CONSOLE}/v1/me`])).toContain(ada.who.email);
+    expect(
+      run('curl', ['-sS', '--cacert', inHome('ca.crt'), ...asBalancer, '--cookie', cookies, `${CONSOLE}/v1/me`]),
+    ).toContain(ada.who.email);
   }
   for (const pod of await pods('billing')) {
-    await expect.poll(async () => (await ask(pod, 'metrics', '/q/health')).body).toMatch(/"reading": ?true/);
+    await expect.poll(async () => (await ask(pod, 'https', '/q/health/ready')).body).toMatch(/"reading": ?true/);
   }
 });
 

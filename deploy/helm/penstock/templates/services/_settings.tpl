@@ -9,7 +9,6 @@ name keys of the Secret. A key that ends in ? may be missing: it holds the secon
 values:
   PENSTOCK_PRODUCTION: {{ $.Values.production }}
   PENSTOCK_LOG_JSON: true
-  {{- /* Quarkus does not find these two keys among the variables. */}}
   {{- $certificate := "-Dquarkus.tls.key-store.pem.0.cert=/etc/penstock/tls/tls.crt -Dquarkus.tls.key-store.pem.0.key=/etc/penstock/tls/tls.key" }}
   PENSTOCK_JAVA_OPTS: {{ printf "%s %s" $certificate (include "penstock.javaOptions" .) | quote }}
   QUARKUS_HTTP_HOST: 0.0.0.0
