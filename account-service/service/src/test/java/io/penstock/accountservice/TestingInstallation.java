@@ -35,7 +35,7 @@ final class TestingInstallation implements AutoCloseable {
 
     private static final Path SERVICE = Path.of("target/quarkus-app/quarkus-run.jar");
     private static final Path ADMIN = Path.of("../../deploy/admin/target/penstock-admin.jar");
-    private static final Path NODE = Path.of("../../data-plane/server/target/dist/bin/nats-server");
+    private static final Path NODE = Path.of("../../data-plane/server/target/dist/nats-server");
 
     private final Path folder;
     private final EmbeddedPostgres postgres;
