@@ -1,16 +1,13 @@
 package io.penstock.accountservice.backup;
 
 import io.penstock.accountservice.audit.AuditLog;
-import io.penstock.accountservice.custody.KeyRef;
 import io.penstock.accountservice.custody.KeyVault;
 import io.penstock.accountservice.issue.ManagementCredentials.Credential;
 import io.penstock.accountservice.issue.SecretText;
 import io.penstock.accountservice.operator.MeteringAccount;
-import io.penstock.accountservice.store.RestoreState;
 import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
-import io.penstock.claims.Permissions;
 import io.penstock.claims.UserClaims;
 import io.penstock.claims.UserLimits;
 import io.penstock.statement.Statement;
@@ -19,44 +16,30 @@ import jakarta.enterprise.context.ApplicationScoped;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Users of the metering account that read usage reports for a backup. Only during a restore may they store reports. */
+/** Users of the metering account that read usage reports for a backup, and store them again in a restore. */
 @ApplicationScoped
 class UsageCredentials {
     private static final long VALID_SECONDS = 3600;
 
-    /** The account's own key signs, since its one scoped key has billing's rights. */
-    private static final KeyRef SIGNER = new KeyRef(MeteringAccount.OWNER, "metering-identity", 1);
-
     private final KeyVault vault;
-    private final RestoreState restore;
     private final AuditLog audit;
     private final Clock clock;
     private final SecureRandom random = new SecureRandom();
 
-    UsageCredentials(KeyVault vault, RestoreState restore, AuditLog audit, Clock clock) {
+    UsageCredentials(KeyVault vault, AuditLog audit, Clock clock) {
         this.vault = vault;
-        this.restore = restore;
         this.audit = audit;
         this.clock = clock;
     }
 
     Credential issue(Statement statement) {
-        List<String> publishes = new ArrayList<>(List.of("$JS.API.STREAM.INFO.USAGE", "$JS.API.STREAM.MSG.GET.USAGE"));
-        if (restore.inProgress()) {
-            publishes.add("usage.>");
-        }
-        UserLimits limits = UserLimits.UNLIMITED.withPermissions(new Permissions(
-                new Permissions.Rules(publishes, List.of()),
-                new Permissions.Rules(List.of("_INBOX.>"), List.of()),
-                null));
         try (NKeyPair pair = NKeyPair.generate(KeyType.USER, random)) {
             long now = clock.instant().getEpochSecond();
             long expiresAt = now + VALID_SECONDS;
-            UserClaims claims = UserClaims.of(pair.publicKey(), "penstock-admin", "", limits, List.of());
+            UserClaims claims = UserClaims.of(pair.publicKey(), "penstock-admin", "", UserLimits.SCOPED, List.of());
             String jwt = QuarkusTransaction.requiringNew().call(() -> {
                 audit.append(
                         statement,
@@ -65,7 +48,7 @@ class UsageCredentials {
                         Map.of("user_public_key", pair.publicKey(), "expires_at", expiresAt));
                 return JwtEncoder.encode(
                         claims.withRegistered(claims.registered().expiringAt(expiresAt)),
-                        vault.signer(SIGNER, vault.publicKey(SIGNER)),
+                        vault.signer(MeteringAccount.IDENTITY, vault.publicKey(MeteringAccount.IDENTITY)),
                         now);
             });
             return new Credential(jwt, new SecretText(pair.seed()), Instant.ofEpochSecond(expiresAt));

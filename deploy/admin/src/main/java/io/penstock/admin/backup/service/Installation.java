@@ -108,7 +108,7 @@ public final class Installation {
         }
     }
 
-    /** A user of the metering account, which may read reports and, during a restore, store them. */
+    /** A user of the metering account, which may read and store reports. */
     public Credential usageCredential() throws IOException {
         return credential(client.post("/admin/backup/usage-credential", Map.of()));
     }
