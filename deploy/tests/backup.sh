@@ -5,5 +5,6 @@ prove_backup() {
   conda_tool postgresql=18
   conda_tool seaweedfs
   build_all
+  mvn_run -Dquick -pl control-plane -Dtest=RealSnapshotsTest -Dtest.excluded.tags= test
   playwright_proof backup
 }

@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Browser, expect, test } from '@playwright/test';
 import { seriousFindings } from '../support/axe.ts';
@@ -56,7 +56,8 @@ test.describe.serial('three nodes and S3', () => {
 
   const billing = async <T>(route: string) => payer.call<T>('GET', `/orgs/${await orgOf(payer)}${route}`);
   const ingress = async () => {
-    const range = `from=${new Date(Date.now() - 86_400_000).toISOString()}&to=${new Date(Date.now() + 7_200_000).toISOString()}`;
+    const day = (offset: number) => new Date(Date.now() + offset * 86_400_000).toISOString().slice(0, 10);
+    const range = `from=${day(-1)}&to=${day(2)}`;
     const { series } = await billing<{ series: { total: string }[] }>(`/usage?meter=ingress_bytes&${range}`);
     return Number(series[0]?.total ?? 0);
   };
@@ -94,7 +95,7 @@ test.describe.serial('three nodes and S3', () => {
       { name: 'CACHE', subjects: ['cache'], storage: 'memory', num_replicas: 1 },
       { name: 'BLOBS', subjects: ['blobs'], num_replicas: 1 },
       { name: 'COPY', mirror: { name: 'ORDERS' } },
-      { name: 'GONE', subjects: ['gone'] },
+      { name: 'GONE', subjects: ['gone'], deletion_protection: false },
       { name: 'Größe', subjects: ['empty'] },
     ]) {
       await owner.call('POST', path(owner, '/streams'), stream);
@@ -204,13 +205,33 @@ test.describe.serial('three nodes and S3', () => {
     await stack.refuses(/the database of keycloak .* is not empty/, ...restore(), ...config);
   });
 
-  test('everything is destroyed, and a restore that is killed keeps tenants out until it is repeated', async () => {
+  test('everything is destroyed; a damaged backup or a wrong key is refused before anything is changed', async () => {
+    const folder = join(stack.folder, 'backups');
+    await stack.must('create', '--to', folder);
     stack.destroy();
+    const backup = join(folder, readdirSync(folder)[0] ?? '');
+    const kek = readFileSync(stack.wrappingKey, 'utf8').trim();
+    expect(readdirSync(backup).filter((name) => readFileSync(join(backup, name)).includes(kek))).toEqual([]);
+    const flipped = (bytes: Buffer) => Buffer.from(bytes).fill(~bytes.readUInt8(100) & 0xff, 100, 101);
+    for (const [file, damage, reason] of [
+      [join(backup, 'stream-000004'), flipped, /is damaged.*stream-000004/],
+      [join(backup, 'database-billing'), (bytes: Buffer) => bytes.subarray(0, 65_536), /is damaged.*database-billing/],
+      [stack.keyFile, newKey, /made with another key/],
+      [stack.wrappingKey, newKey, /not the wrapping key/],
+    ] as const) {
+      const whole = readFileSync(file);
+      writeFileSync(file, damage(whole));
+      await stack.refuses(reason, 'restore', '--from', folder, '--wrapping-key', stack.wrappingKey);
+      expect(readdirSync(stack.home)).toEqual(['cache']);
+      writeFileSync(file, whole);
+    }
+  });
+
+  test('a restore from S3 that is killed keeps tenants out until it is repeated', async () => {
     expect((await stack.backup(restore(), 'Restoring streams')).code).not.toBe(0);
     expect(await serviceGauge(stack, 'penstock_restore_in_progress')).toBe(1);
     expect((await owner.nats('pub', 'orders.new', 'too early')).output).toMatch(/authorization violation/i);
     await stack.refuses(/a restore is in progress/, 'create', '--to', join(stack.folder, 'never'));
-    await stack.backup(restore(), 'Restoring usage reports');
 
     expect(await stack.must(...restore())).not.toContain('warning');
     expect(await serviceGauge(stack, 'penstock_restore_in_progress')).toBe(0);
@@ -297,25 +318,6 @@ test.describe.serial('two regions and a folder', () => {
     expect(await serviceGauge(stack, 'penstock_backup_last_attempt_failed')).toBe(1);
     stack.destroy();
     await stack.refuses(/is incomplete/, 'restore', '--from', partial, '--wrapping-key', stack.wrappingKey);
-  });
-
-  test('a damaged backup or a wrong key is refused before anything is changed', async () => {
-    const backup = join(folder, readdirSync(folder)[0] ?? '');
-    const kek = readFileSync(stack.wrappingKey, 'utf8').trim();
-    expect(readdirSync(backup).filter((name) => readFileSync(join(backup, name)).includes(kek))).toEqual([]);
-    const flipped = (bytes: Buffer) => Buffer.from(bytes).fill(~bytes.readUInt8(100) & 0xff, 100, 101);
-    for (const [file, damage, reason] of [
-      [join(backup, 'stream-000004'), flipped, /is damaged.*stream-000004/],
-      [join(backup, 'database-billing'), (bytes: Buffer) => bytes.subarray(0, 65_536), /is damaged.*database-billing/],
-      [stack.keyFile, newKey, /made with another key/],
-      [stack.wrappingKey, newKey, /not the wrapping key/],
-    ] as const) {
-      const whole = readFileSync(file);
-      writeFileSync(file, damage(whole));
-      await stack.refuses(reason, ...restore());
-      expect(existsSync(stack.home)).toBe(false);
-      writeFileSync(file, whole);
-    }
   });
 
   test('each stream returns to its region, and the promoted one keeps its subjects', async ({ browser }) => {

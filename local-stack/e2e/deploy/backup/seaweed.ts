@@ -24,7 +24,7 @@ async function freePorts(count: number): Promise<number[]> {
 /** A SeaweedFS on the loopback address with one bucket. */
 export async function startBucket(parent: string): Promise<Bucket> {
   const folder = join(parent, 'seaweed');
-  mkdirSync(folder);
+  mkdirSync(folder, { recursive: true });
   const credentials = [{ accessKey: 'proof', secretKey: crypto.randomUUID() }];
   const identities = [{ name: 'proof', credentials, actions: ['Admin', 'Read', 'Write', 'List'] }];
   writeFileSync(join(folder, 's3.json'), JSON.stringify({ identities }));

@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { copyFileSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from '@playwright/test';
@@ -55,10 +55,12 @@ export class BackedUpStack {
     expect(code).toBe(1);
   }
 
-  /** Removes databases, keys, claims, streams and secrets. */
+  /** Removes databases, keys, claims, streams and secrets. The cache has only programs, and saves Keycloak's build. */
   destroy(): void {
     if (existsSync(join(this.home, 'state.json'))) execFileSync(penstock, ['down', '--home', this.home]);
-    rmSync(this.home, { recursive: true, force: true });
+    for (const name of existsSync(this.home) ? readdirSync(this.home) : []) {
+      if (name !== 'cache') rmSync(join(this.home, name), { recursive: true, force: true });
+    }
   }
 
   remove(): void {

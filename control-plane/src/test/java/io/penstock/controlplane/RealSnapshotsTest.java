@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Snapshots of streams, with a real account-service and a real node. */
-@Tag("e2e")
+@Tag("deploy")
 @QuarkusTest
 @TestProfile(RealBrokerProfile.class)
 class RealSnapshotsTest extends ApiTest {
