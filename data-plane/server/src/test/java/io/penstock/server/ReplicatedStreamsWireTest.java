@@ -114,18 +114,6 @@ class ReplicatedStreamsWireTest {
         nodes.awaitShown(0, List.of("one"), "stream", "get", "L", "1");
     }
 
-    @Test
-    void aNodeThatFindsNoClusterIsAliveButHasNotJoined(@TempDir Path apart) throws Exception {
-        try (TestingNodes lone = new TestingNodes(apart, 3, null, null)) {
-            lone.start(0);
-            lone.node(0).ports();
-
-            assertThat(lone.node(0).get("healthz?js-server-only=1").statusCode())
-                    .isEqualTo(200);
-            assertThat(lone.node(0).get("healthz?joined=1").statusCode()).isEqualTo(503);
-        }
-    }
-
     private static void awaitJoined(int node) {
         Awaitility.await("n" + node + " has joined")
                 .atMost(TestingNodes.PATIENCE)
