@@ -85,10 +85,6 @@ final class AdminApi {
         accepted(call("PUT", path, body));
     }
 
-    void delete(String path) {
-        accepted(call("DELETE", path, null));
-    }
-
     /** A token lasts a minute, and lacks the rights for a realm that was made after it, so a refusal gets one more try. */
     private HttpResponse<String> call(String method, String path, Object body) {
         try {

@@ -95,19 +95,6 @@ final class Clients {
         return all;
     }
 
-    /** Lets the client ask for a scope, which is created if it is missing. */
-    void offerScope(JsonNode client, JsonNode scope) {
-        String name = scope.path("name").asText();
-        if (Fields.texts(client.path("optionalClientScopes")).contains(name)) {
-            return;
-        }
-        String id = Fields.with(api.get(realm + "/client-scopes"), "name", name)
-                .map(known -> known.path("id").asText())
-                .orElseGet(() -> api.post(realm + "/client-scopes", scope));
-        api.put(path(client) + "/optional-client-scopes/" + id, null);
-        report.accept("client " + client.path("clientId").asText() + ": scope " + name);
-    }
-
     /** Lets realm roles appear in the client's tokens. */
     void showRoles(JsonNode client, List<String> names) {
         String mappings = path(client) + "/scope-mappings/realm";

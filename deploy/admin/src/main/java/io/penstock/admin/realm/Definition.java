@@ -19,12 +19,11 @@ final class Definition {
     private final String publicUrl;
     private final Map<String, String> values;
 
-    Definition(String name, String publicUrl, String controlPlaneUrl, String consoleSecret, String adminSecret) {
+    Definition(String name, String publicUrl, String consoleSecret, String adminSecret) {
         this.name = name;
         this.publicUrl = publicUrl;
         this.values = Map.of(
                 "PENSTOCK_PUBLIC_URL", publicUrl,
-                "PENSTOCK_CONTROL_PLANE_URL", controlPlaneUrl,
                 "PENSTOCK_CONSOLE_CLIENT_SECRET", consoleSecret,
                 "PENSTOCK_CONTROL_PLANE_CLIENT_SECRET", adminSecret);
     }
@@ -45,11 +44,6 @@ final class Definition {
     /** What Keycloak can import. */
     ObjectNode realm() {
         return read("/penstock-realm.json").put("realm", name);
-    }
-
-    /** Flows, scope and provider. An import that has them would lose Keycloak's built-in ones, so they are added afterwards. */
-    ObjectNode signIn() {
-        return read("/penstock-sign-in.json");
     }
 
     private ObjectNode read(String resource) {

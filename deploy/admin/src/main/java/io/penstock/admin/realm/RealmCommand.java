@@ -46,12 +46,6 @@ public final class RealmCommand {
         @Option(names = "--public-url", paramLabel = "URL", description = "The console. Default: PENSTOCK_PUBLIC_URL.")
         private String publicUrl;
 
-        @Option(
-                names = "--control-plane-url",
-                paramLabel = "URL",
-                description = "Where Keycloak reaches the control plane. Default: the public URL.")
-        private String controlPlaneUrl;
-
         @Option(names = "--realm", defaultValue = "penstock", paramLabel = "NAME", description = "Default: penstock.")
         private String realm;
 
@@ -79,7 +73,6 @@ public final class RealmCommand {
             Definition definition = new Definition(
                     Addresses.realm(realm),
                     console,
-                    controlPlaneUrl == null ? console : Addresses.origin("--control-plane-url", controlPlaneUrl),
                     required(settings, "PENSTOCK_CONSOLE_CLIENT_SECRET"),
                     required(settings, "PENSTOCK_CONTROL_PLANE_CLIENT_SECRET"));
             boolean withSystem = settings.environment("PENSTOCK_TLS_SYSTEM_AUTHORITIES")
