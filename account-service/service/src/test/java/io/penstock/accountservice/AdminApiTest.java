@@ -86,8 +86,10 @@ class AdminApiTest {
     void theNodesFilesNeedNoStatement() throws IOException {
         Answer trust = controlPlane.send("GET", "/trust", new byte[0], null);
 
+        // The system account's token may be newer than the folder's, since its first user adds a role.
+        String operatorJwt = Files.readString(TestingEnvironment.bootstrapDir().resolve("operator.jwt"));
         assertThat(trust.body().at("/files/operator.conf").asText())
-                .isEqualTo(Files.readString(TestingEnvironment.bootstrapDir().resolve("operator.conf")));
+                .contains("operator: " + operatorJwt.strip(), "resolver_preload");
     }
 
     @Test

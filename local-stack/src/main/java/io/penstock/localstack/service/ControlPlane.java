@@ -49,7 +49,6 @@ public final class ControlPlane implements Service {
         variables.put("PENSTOCK_HISTORY_IDLE_INTERVAL", "5m");
         // A loopback address on which no service of the stack listens, for a developer's own receiver.
         variables.put("PENSTOCK_ALERTS_WEBHOOK_ALLOW", "127.0.0.2/32");
-        variables.put("PENSTOCK_SSO_ALLOW", "127.0.0.2/32");
         variables.put(
                 "PENSTOCK_STREAMS_PRODUCTION_REPLICAS",
                 Integer.toString(stack.ports().nodesPerRegion()));
