@@ -18,6 +18,8 @@ import { person, signUp } from '../support/person.ts';
 import { type Addresses, root, useAddresses } from '../support/stack.ts';
 import { release, unpack, version, workFolder } from './release/unpacked.ts';
 
+const say = (text: string) => process.stdout.write(`${text}\n`);
+
 const NOBODY = 65534;
 /** All that the archives may expect of a machine. */
 const TOOLS = ['cat', 'dirname', 'env', 'grep', 'printf', 'readlink', 'sed', 'sleep', 'uname', 'xargs'];
@@ -125,8 +127,8 @@ test('the archive, read-only and without a JDK, takes a normal user from sign-up
   penstock('check-plans', join(top, 'share', 'plans.yaml'));
   try {
     const began = performance.now();
-    console.log(penstock('up', '--ports', 'random').split('Penstock is up.')[0]);
-    console.log(`ready after ${((performance.now() - began) / 1000).toFixed(1)} s`);
+    say(penstock('up', '--ports', 'random').split('Penstock is up.')[0] ?? '');
+    say(`ready after ${((performance.now() - began) / 1000).toFixed(1)} s`);
     const stack = JSON.parse(penstock('status', '--json')) as Addresses & { services: { name: string; pid: number }[] };
     useAddresses(stack);
 
@@ -150,7 +152,7 @@ test('the archive, read-only and without a JDK, takes a normal user from sign-up
     expect((await cli('req', 'hello.world', 'first water')).output).toContain('"seq":1');
     expect((await cli('stream', 'get', 'HELLO', '1')).output).toContain('first water');
     for (const { name, pid } of stack.services) {
-      console.log(name, /VmHWM:\s*(.*)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1], 'peak resident');
+      say(`${name} ${/VmHWM:\s*(.*)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]} peak resident`);
     }
 
     expect(penstock('logs', 'node-a')).toContain('Server is ready');
@@ -160,7 +162,7 @@ test('the archive, read-only and without a JDK, takes a normal user from sign-up
     expect(penstock('token')).toContain('export PENSTOCK_TOKEN=');
     penstock('admin', 'keys', 'status');
   } finally {
-    console.log(penstock('down'));
+    say(penstock('down'));
   }
   expect(spawnSync(join(top, 'bin', 'penstock'), ['status'], user).status).toBe(3);
 });
