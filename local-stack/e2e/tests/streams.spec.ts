@@ -19,7 +19,7 @@ test('a consumer is created, edited, paused, resumed', async ({ owner }) => {
   await page.getByLabel('Out for ack at once').fill('50');
   await expect(page.getByText('+ max_ack_pending: 50')).toBeVisible();
   await page.getByRole('button', { name: 'Save changes' }).click();
-  await expect(page.getByRole('heading', { level: 1, name: /worker/ })).toBeVisible();
+  await expect(page.getByRole('button', { name: 'Pause' })).toBeVisible();
   const { config } = JSON.parse(await owner.must('consumer', 'info', 'JOBS', 'worker', '--json')) as { config: { max_ack_pending: number } };
   expect(config.max_ack_pending).toBe(50);
 
