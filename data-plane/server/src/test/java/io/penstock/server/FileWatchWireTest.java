@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.cert.Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import javax.net.ssl.SSLSocket;
@@ -124,7 +125,9 @@ class FileWatchWireTest {
                         .contains("Reloaded: operator");
                 eventually().until(() -> tenant.nats().getStatus() == Connection.Status.CLOSED);
             }
-            assertThatThrownBy(() -> connect(node, identities, "a")).hasMessageContaining("Authorization Violation");
+            // The client may wait for its whole time-out before it reports a refusal.
+            assertThatThrownBy(() -> connect(node, identities, "a", Duration.ofSeconds(20)))
+                    .hasMessageContaining("Authorization Violation");
             assertThat(push(system, identities.accountJwt())).doesNotContain("error");
             connect(node, identities, "a").close();
         }
@@ -141,11 +144,16 @@ class FileWatchWireTest {
 
     private static TestingClient connect(TestingNode node, TestingIdentities identities, String user)
             throws IOException, InterruptedException {
+        return connect(node, identities, user, TestingClient.PATIENCE);
+    }
+
+    private static TestingClient connect(TestingNode node, TestingIdentities identities, String user, Duration timeout)
+            throws IOException, InterruptedException {
         return new TestingClient(Nats.connect(Options.builder()
                 .server("nats://127.0.0.1:" + node.port("nats"))
                 .credentialPath(identities.credentials(user).toString())
                 .noReconnect()
-                .connectionTimeout(TestingClient.PATIENCE)
+                .connectionTimeout(timeout)
                 .errorListener(new ErrorListener() {})
                 .build()));
     }
