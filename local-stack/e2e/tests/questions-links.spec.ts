@@ -30,10 +30,11 @@ test('who is connected, and a kick', async ({ shop }) => {
 
   const { page, answered } = await ask(shop);
   await page.getByRole('link', { name: 'Connections', exact: true }).first().click();
-  await expect(page.getByRole('row', { name: /packer/ })).toContainText('warehouse');
-  await expect(page.getByRole('table')).not.toContainText('penstock-control-plane');
+  const table = page.getByRole('table', { name: 'Connections', exact: true });
+  await expect(table.getByRole('row', { name: /packer/ })).toContainText('warehouse');
+  await expect(table).not.toContainText('penstock-control-plane');
   await page.getByLabel('Subscribed to').fill('stock.eu.low');
-  await expect(page.getByRole('row', { name: /packer/ })).toBeHidden();
+  await expect(table.getByRole('row', { name: /packer/ })).toBeHidden();
   await page.getByRole('link', { name: 'picker <b>7</b>' }).click();
   const dialog = page.getByRole('dialog');
   await expect(dialog.getByRole('row', { name: /pickers/ })).toContainText('stock');
