@@ -89,7 +89,8 @@ final class EdgeCommand implements Callable<Integer> {
         String east = "{name: east, url: \"nats://127.0.0.1:" + port + "\"}";
         return new Link(
                 gateway("east", port, ""),
-                gateway("west", ServerProcess.freePort(), east),
+                // No server slows a gateway for one subscriber, so this one may fall behind by a whole run.
+                gateway("west", ServerProcess.freePort(), east) + "max_pending: 2000MB\n",
                 "Outbound gateway connection to");
     }
 
