@@ -61,7 +61,8 @@ class RealSnapshotsTest extends ApiTest {
     @Test
     void aSnapshotOutlivesItsStreamAndComesBackUnderAnotherName() throws Exception {
         client.connection()
-                .request("$JS.API.CONSUMER.MSG.NEXT.ORDERS.reader", null, RealClient.PATIENCE)
+                .getConsumerContext("ORDERS", "reader")
+                .next(RealClient.PATIENCE)
                 .ackSync(RealClient.PATIENCE);
         JsonNode last =
                 client.ask("$JS.API.STREAM.MSG.GET.ORDERS", "{\"seq\": 4}").path("message");
