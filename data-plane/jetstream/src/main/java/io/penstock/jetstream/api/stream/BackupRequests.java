@@ -107,7 +107,8 @@ public final class BackupRequests {
                 new Restores.Request(call.account().context(), solo.context(), call.body(), call.origin()),
                 target,
                 terms(call, target.config(), solo.context().clusterUpToDate()),
-                subject -> Responder.ok(call, RESTORE, JetStreamJson.object().put("deliver_subject", subject)),
+                subject -> Responder.ok(
+                        call, RESTORE, JetStreamJson.object().put("deliver_subject", Subjects.toUtf8(subject))),
                 (subject, reply, info, error) -> restored(lastChunk(call, subject, reply), name, info, error));
     }
 
