@@ -117,7 +117,8 @@ suite_wire() {
   mvn_run --fail-at-end -Dquick -DforkCount=2 -Dtest.included.tags=wire -Dtest.excluded.tags=faults surefire:test
 }
 
-# Each run draws other faults, so few cycles are enough. It has a mount namespace of its own: a disk that was cut must not stay mounted in somebody else's.
+# Runs fewer cycles than the tests' defaults to keep the gate short; each run has a new random seed.
+# In a mount namespace of its own: a disk that was cut must not stay mounted in somebody else's.
 suite_faults() {
   local apart=
   short_lived_nodes; install_go_tools; install_fault_tools; need_installed; need_maven
