@@ -24,6 +24,13 @@ const projects = createRoute({
   component: lazyRouteComponent(() => import('./pages/projects/ProjectsPage'), 'ProjectsPage'),
 });
 
+const signIn = createRoute({
+  getParentRoute: () => org,
+  path: '/sign-in',
+  staticData: { crumb: { text: 'Sign-in' } },
+  component: lazyRouteComponent(() => import('./sign-in/SignInPage'), 'SignInPage'),
+});
+
 const billing = createRoute({
   getParentRoute: () => org,
   path: '/billing',
@@ -96,6 +103,7 @@ export const orgRoutes = org.addChildren([
   projects,
   orgHome,
   limits,
+  signIn,
   billing.addChildren([month, usage, plan, budgets, invoices.addChildren([invoiceList, invoice]), details]),
 ]);
 

@@ -13,6 +13,7 @@ import { account, stream, streams } from './routes/parents';
 import { streamCreate, streamEdit } from './routes/stream-forms';
 import { streamList } from './routes/stream-list';
 import { snapshotList } from './snapshots/route';
+import { secondFactor, ssoStart } from './sign-in/routes';
 import { tabSearch } from './routes/tab-search';
 
 export interface Crumb {
@@ -174,6 +175,8 @@ const routeTree = root.addChildren([
   forgotPassword,
   resetPassword,
   signedOut,
+  secondFactor,
+  ssoStart,
   orgRoutes,
   staffRoutes,
   account.addChildren([

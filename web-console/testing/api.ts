@@ -9,6 +9,7 @@ import { streamOffers, streamShares } from './mirror-routes';
 import { OrgRoutes } from './org-routes';
 import { SharingRoutes } from './sharing-routes';
 import { passwordReset, signUp } from './signup-routes';
+import { meSignIn, needs, signInAnswer } from './sign-in-routes';
 import { linkAnswer } from './link-routes';
 import { snapshotAnswer } from './snapshot-routes';
 import { connectInfo, regionList } from './region-routes';
@@ -110,7 +111,7 @@ export class TestingApi {
     if (call.method !== 'GET' && call.headers.get('x-csrf-token') !== CSRF) {
       throw new Refusal(403, 'csrf_failed', 'X-CSRF-Token is missing or not that of the session.');
     }
-    const feature = linkAnswer(this.state, call) ?? advisorAnswer(this.state, call) ?? snapshotAnswer(this.state, call);
+    const feature = signInAnswer(this.state, call) ?? linkAnswer(this.state, call) ?? advisorAnswer(this.state, call) ?? snapshotAnswer(this.state, call);
     if (feature) return feature;
     switch (kind) {
       case 'me':
@@ -168,10 +169,12 @@ export class TestingApi {
   private me(): unknown {
     const { state } = this;
     const done = state.bootstrap === 'ready';
+    const member = done && !state.billing.outsider && state.signIn.secondFactor !== 'pending';
     return {
       user: { id: 'usrp_01J9ZQ4T7YJ3M5X8R2B6C0D1EF', ...state.person },
       staff: state.billing.staff,
-      organizations: done && !state.billing.outsider ? [{ id: IDS.org, name: state.orgName, role: 'owner' }] : [],
+      organizations: member ? [{ id: IDS.org, name: state.orgName, role: 'owner', needs: needs(state.signIn) }] : [],
+      sign_in: meSignIn(state.signIn),
       csrf_token: CSRF,
       onboarding: {
         bootstrap: {

@@ -1,6 +1,7 @@
 import { oneRegion, type RegionsState } from './region-routes';
 import { type AccessState, emptyAccess } from './access-state';
 import { type BillingState, emptyBilling } from './billing-state';
+import { emptySignIn, type SignInState } from './sign-in-routes';
 import { IDS, iso } from './ids';
 import type { AuditEvent, Consumer, DeadLetter, Issuance, Message, PendingMessage, Schedule, SigningKeyGroup, Stream, StreamOffer, StreamShare, User } from '../src/api/types';
 
@@ -35,6 +36,7 @@ export interface TestingState {
   access: AccessState;
   billing: BillingState;
   regions: RegionsState;
+  signIn: SignInState;
 }
 
 export interface TestingStream {
@@ -67,6 +69,7 @@ export function emptyState(now: () => number = () => Date.now()): TestingState {
     access: emptyAccess(now(), person),
     billing: emptyBilling(),
     regions: oneRegion(),
+    signIn: emptySignIn(),
     orgName: 'Meridian Freight',
     accountName: 'default',
     storageLimit: 10_000_000_000,

@@ -9,7 +9,8 @@ import { MESSAGES } from './messages';
 import { HISTORY } from './history';
 import { ADVISOR } from './advisor';
 import { OPERATE } from './operate';
+import { SIGN_IN } from './sign-in';
 import type { Shot } from './shot';
 
 /** Every page of the console, in each state worth looking at. */
-export const SHOTS: readonly Shot[] = [...ENTRY, ...OPERATE, ...DATA, ...COPIES, ...SNAPSHOTS, ...ACCESS, ...ADVISOR, ...HISTORY, ...MESSAGES, ...LINKS, ...BILLING];
+export const SHOTS: readonly Shot[] = [...ENTRY, ...OPERATE, ...DATA, ...COPIES, ...SNAPSHOTS, ...ACCESS, ...ADVISOR, ...HISTORY, ...MESSAGES, ...LINKS, ...BILLING, ...SIGN_IN];

@@ -11,6 +11,13 @@ export function rememberCsrf(token: string): void {
   csrfToken = token;
 }
 
+let signInRefused: (() => void) | null = null;
+
+/** Sets what happens whenever a call is refused for the way the session signed in. */
+export function onSignInRefusal(listener: () => void): void {
+  signInRefused = listener;
+}
+
 const SAFE = new Set(['GET', 'HEAD']);
 
 const headers: Middleware = {
@@ -22,7 +29,9 @@ const headers: Middleware = {
     if (response.ok) return undefined;
     const type = response.headers.get('content-type') ?? '';
     const problem = type.includes('json') ? ((await response.json().catch(() => null)) as Partial<Problem> | null) : null;
-    throw fromProblem(response.status, problem, response.headers.get('x-request-id'));
+    const error = fromProblem(response.status, problem, response.headers.get('x-request-id'));
+    if (error.needsSignIn) signInRefused?.();
+    throw error;
   },
   onError({ error }) {
     if (error instanceof DOMException && error.name === 'AbortError') return undefined;

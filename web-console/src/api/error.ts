@@ -19,6 +19,11 @@ export class ApiError extends Error {
     return this.status === 0;
   }
 
+  /** The session lacks single sign-on or a second factor. */
+  get needsSignIn(): boolean {
+    return this.code === 'sso_required' || this.code === 'second_factor_required';
+  }
+
   /** Reason by field path, for forms. */
   get fieldReasons(): Record<string, string> {
     const reasons: Record<string, string> = {};

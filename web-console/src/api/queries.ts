@@ -2,7 +2,8 @@ import { queryOptions, useQueryClient } from '@tanstack/react-query';
 import { useInfiniteQuery, useQuery } from './use-query';
 import { usePrefs } from '../lib/prefs';
 import { api, body, rememberCsrf } from './client';
-import type { Stream } from './types';
+import { ApiError } from './error';
+import type { Me, Stream } from './types';
 
 const ALL = 500;
 
@@ -12,11 +13,27 @@ export function useLiveInterval(): number | false {
   return refreshSeconds === 0 ? false : refreshSeconds * 1000;
 }
 
+/** The organisations that take this session. */
+function openTo(me: Me): Me['organizations'] {
+  return me.organizations.filter((org) => !org.needs);
+}
+
+/** An organisation that has just begun to refuse the session must not hide the others. */
+function noneIfRefused(error: unknown): never[] {
+  if (error instanceof ApiError && error.needsSignIn) return [];
+  throw error;
+}
+
 export const meQuery = queryOptions({
   queryKey: ['me'],
-  queryFn: async () => {
+  queryFn: async ({ client }) => {
     const me = body(await api.GET('/v1/me'));
     rememberCsrf(me.csrf_token);
+    const before = client.getQueryData<Me>(['me']);
+    // The accounts of an organisation that has opened are read first, so that no page says "No such account".
+    if (before && openTo(me).some((org) => !openTo(before).some(({ id }) => id === org.id))) {
+      await Promise.all(['tree', 'principal'].map((root) => client.refetchQueries({ queryKey: [root] })));
+    }
     return me;
   },
   staleTime: 60_000,
@@ -33,24 +50,22 @@ export const treeQuery = queryOptions({
   queryFn: async () => {
     const me = body(await api.GET('/v1/me'));
     rememberCsrf(me.csrf_token);
-    const perOrg = await Promise.all(
-      me.organizations.map(async (org) => {
-        const projects = body(
-          await api.GET('/v1/orgs/{org}/projects', { params: { path: { org: org.id }, query: { 'page[size]': ALL } } }),
-        ).data;
-        return Promise.all(
-          projects.map(async (project) => {
-            const accounts = body(
-              await api.GET('/v1/projects/{project}/accounts', {
-                params: { path: { project: project.id }, query: { 'page[size]': ALL } },
-              }),
-            ).data;
-            return accounts.map((account) => ({ org, project, account }));
-          }),
-        );
-      }),
-    );
-    return perOrg.flat(2);
+    const perOrg = openTo(me).map(async (org) => {
+      const projects = body(
+        await api.GET('/v1/orgs/{org}/projects', { params: { path: { org: org.id }, query: { 'page[size]': ALL } } }),
+      ).data;
+      return Promise.all(
+        projects.map(async (project) => {
+          const accounts = body(
+            await api.GET('/v1/projects/{project}/accounts', {
+              params: { path: { project: project.id }, query: { 'page[size]': ALL } },
+            }),
+          ).data;
+          return accounts.map((account) => ({ org, project, account }));
+        }),
+      );
+    });
+    return (await Promise.all(perOrg.map((accounts) => accounts.catch(noneIfRefused)))).flat(2);
   },
 });
 

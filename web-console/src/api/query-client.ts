@@ -1,5 +1,6 @@
 import { MutationCache, type Query, QueryCache, QueryClient } from '@tanstack/react-query';
 import { useSyncExternalStore } from 'react';
+import { onSignInRefusal } from './client';
 import { ApiError } from './error';
 
 /** Whether the control plane answers, for the mark in the header. */
@@ -52,7 +53,7 @@ export function makeQueryClient(): QueryClient {
       setContact({ state: lost ? 'lost' : 'live', ...(lost ? {} : { lastAnswer: Date.now() }) });
     },
   });
-  return new QueryClient({
+  const client = new QueryClient({
     queryCache,
     mutationCache: new MutationCache({ onError: noteError }),
     defaultOptions: {
@@ -68,4 +69,6 @@ export function makeQueryClient(): QueryClient {
       mutations: { retry: false, networkMode: 'always' },
     },
   });
+  onSignInRefusal(() => void client.invalidateQueries({ queryKey: ['me'] }, { cancelRefetch: false }));
+  return client;
 }

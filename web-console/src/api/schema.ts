@@ -3012,6 +3012,135 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/orgs/{org}/sso": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read the single sign-on settings
+         * @description Answers also while no provider is set, so that `redirect_uri` can be registered first.
+         */
+        get: operations["getSso"];
+        /**
+         * Set the OpenID Connect provider
+         * @description Reads the issuer's discovery document. Another issuer ends the provider's sessions and removes its links to people; 409 has_dependents while `require_sso` is on.
+         */
+        put: operations["putSso"];
+        post?: never;
+        /**
+         * Remove the provider
+         * @description Ends its sessions. 409 has_dependents while `require_sso` is on. Harmless when repeated.
+         */
+        delete: operations["deleteSso"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/sign-in-policy": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read what sessions need */
+        get: operations["getSignInPolicy"];
+        /**
+         * Set what sessions need
+         * @description 422 if `require_sso` has no provider, or if the caller's own session would not meet the policy. API tokens are not affected.
+         */
+        put: operations["putSignInPolicy"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/me/second-factor/actions/start": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Make a secret for an authenticator app
+         * @description It counts once it is confirmed. 409 already_exists if an app is set up. Not for a session by single sign-on.
+         */
+        post: operations["startSecondFactor"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/me/second-factor/actions/confirm": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Turn the second factor on with the app's first code
+         * @description This session then counts as verified; the person's other sessions must give a code. A wrong code gives 422. After 5 wrong codes in a row the next try must wait (429), from one minute up to one hour.
+         */
+        post: operations["confirmSecondFactor"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/me/second-factor/actions/verify": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Give this session's code
+         * @description A wrong code gives 422. After 5 wrong codes in a row the next try must wait (429), from one minute up to one hour.
+         */
+        post: operations["verifySecondFactor"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/me/second-factor/actions/remove": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Turn the second factor off
+         * @description A wrong code gives 422. After 5 wrong codes in a row the next try must wait (429), from one minute up to one hour. Not for a session by single sign-on.
+         */
+        post: operations["removeSecondFactor"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/signup": {
         parameters: {
             query?: never;
@@ -3846,7 +3975,7 @@ export interface components {
          * @description Stable code; new ones may be added, none is renamed.
          * @enum {string}
          */
-        ErrorCode: "invalid_request" | "invalid_cursor" | "unknown_field" | "idempotency_key_required" | "unauthenticated" | "token_expired" | "token_revoked" | "csrf_failed" | "permission_denied" | "ip_not_allowed" | "account_suspended" | "not_found" | "method_not_allowed" | "not_acceptable" | "already_exists" | "has_dependents" | "last_owner" | "deletion_protected" | "limit_below_usage" | "state_conflict" | "operation_in_progress" | "idempotency_in_progress" | "version_mismatch" | "payload_too_large" | "uri_too_long" | "headers_too_large" | "unsupported_media_type" | "validation_failed" | "broker_rejected" | "idempotency_key_reused" | "immutable_field" | "subject_overlap" | "secret_already_delivered" | "dependency_failed" | "precondition_required" | "rate_limited" | "quota_exceeded" | "internal" | "broker_error" | "unavailable" | "broker_timeout" | "deleted_recoverable" | "cyclic_import" | "payment_required" | "payment_failed" | "plan_limit_exceeded" | "plan_not_feasible";
+        ErrorCode: "invalid_request" | "invalid_cursor" | "unknown_field" | "idempotency_key_required" | "unauthenticated" | "token_expired" | "token_revoked" | "csrf_failed" | "permission_denied" | "ip_not_allowed" | "sso_required" | "second_factor_required" | "account_suspended" | "not_found" | "method_not_allowed" | "not_acceptable" | "already_exists" | "has_dependents" | "last_owner" | "deletion_protected" | "limit_below_usage" | "state_conflict" | "operation_in_progress" | "idempotency_in_progress" | "version_mismatch" | "payload_too_large" | "uri_too_long" | "headers_too_large" | "unsupported_media_type" | "validation_failed" | "broker_rejected" | "idempotency_key_reused" | "immutable_field" | "subject_overlap" | "secret_already_delivered" | "dependency_failed" | "precondition_required" | "rate_limited" | "quota_exceeded" | "internal" | "broker_error" | "unavailable" | "broker_timeout" | "deleted_recoverable" | "cyclic_import" | "payment_required" | "payment_failed" | "plan_limit_exceeded" | "plan_not_feasible";
         InvalidParameter: {
             field: string;
             rule: string;
@@ -7940,6 +8069,11 @@ export interface components {
             name: string;
             /** @description Strongest role in the whole organisation; null when there are roles in projects only. */
             role: components["schemas"]["Role"] | null;
+            /**
+             * @description What the organisation requires and this session lacks. Calls to it then give 403 `sso_required` or `second_factor_required`.
+             * @enum {string|null}
+             */
+            needs: "sso" | "second_factor" | null;
         };
         BootstrapStep: {
             /** @enum {string} */
@@ -7974,6 +8108,7 @@ export interface components {
             onboarding: components["schemas"]["MeOnboarding"];
             /** @description Whether the session may use `/v1/staff`. */
             staff: boolean;
+            sign_in: components["schemas"]["MeSignIn"];
         };
         LogoutResult: {
             /**
@@ -8399,6 +8534,61 @@ export interface components {
         };
         StreamOfferAccept: {
             mirror?: components["schemas"]["MirrorCreate"];
+        };
+        Sso: {
+            configured: boolean;
+            issuer: string | null;
+            client_id: string | null;
+            /** @description Register it at the provider. */
+            redirect_uri: string;
+            /** @description Where members start to sign in through the provider. */
+            sign_in_url: string;
+            etag: components["schemas"]["ETag"];
+        };
+        SsoPut: {
+            /**
+             * @description The provider's issuer, or the address of its discovery document.
+             * @example https://login.example.com
+             */
+            issuer: string;
+            client_id: string;
+            /** @description Never shown. May be left out while issuer and client id stay the same. */
+            client_secret?: string | null;
+        };
+        SignInPolicy: {
+            /** @description Sessions must come through the provider. An owner may use a password with a second factor instead. */
+            require_sso: boolean;
+            /** @description Sessions must have given a code from an authenticator app. */
+            require_second_factor: boolean;
+            etag: components["schemas"]["ETag"];
+        };
+        SignInPolicyPut: {
+            require_sso: boolean;
+            require_second_factor: boolean;
+        };
+        SecondFactorSecret: {
+            /** @description Base32. */
+            secret: string;
+            /** @description An `otpauth://` address for a QR code. */
+            uri: string;
+        };
+        SecondFactorCode: {
+            /** @description Six digits from the app, or a recovery code. Spaces, hyphens and case do not matter. */
+            code: string;
+        };
+        RecoveryCodes: {
+            /** @description Shown once. Each works once in place of the app's code. */
+            recovery_codes: string[];
+        };
+        MeSignIn: {
+            /** @description Set if the session came through this organisation's provider. It then opens only that organisation. */
+            sso_organization_id: string | null;
+            /**
+             * @description `off`: no app is set up. `pending`: this session must give a code before any other call. `verified`: it has.
+             * @enum {string}
+             */
+            second_factor: "off" | "pending" | "verified";
+            recovery_codes_left: number;
         };
         /**
          * @description The password comes with the confirmation, from whoever has the mail.
@@ -16873,6 +17063,256 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["StreamOffer"] | components["schemas"]["DryRun"];
                 };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getSso: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Sso"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    putSso: {
+        parameters: {
+            query?: never;
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SsoPut"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Sso"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteSso: {
+        parameters: {
+            query?: never;
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getSignInPolicy: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignInPolicy"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    putSignInPolicy: {
+        parameters: {
+            query?: never;
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SignInPolicyPut"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignInPolicy"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    startSecondFactor: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SecondFactorSecret"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    confirmSecondFactor: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SecondFactorCode"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecoveryCodes"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    verifySecondFactor: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SecondFactorCode"];
+            };
+        };
+        responses: {
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    removeSecondFactor: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SecondFactorCode"];
+            };
+        };
+        responses: {
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             default: components["responses"]["Problem"];
         };

@@ -16,7 +16,8 @@ export function AccountSwitcher() {
 
   const groups = useMemo(() => {
     const wanted = query.trim().toLowerCase();
-    const found = (tree.data ?? []).filter((entry) =>
+    const open = (tree.data ?? []).filter((entry) => !here.me.organizations.some((org) => org.needs && org.id === entry.org.id));
+    const found = open.filter((entry) =>
       `${entry.org.name} ${entry.project.name} ${entry.account.name}`.toLowerCase().includes(wanted),
     );
     const byProject = new Map<string, typeof found>();
@@ -25,7 +26,7 @@ export function AccountSwitcher() {
       byProject.set(key, [...(byProject.get(key) ?? []), entry]);
     }
     return [...byProject];
-  }, [tree.data, query]);
+  }, [tree.data, here.me, query]);
 
   const go = (account: string) => {
     setOpened(false);
@@ -86,12 +87,22 @@ export function AccountSwitcher() {
           ))}
           {groups.length === 0 ? <p className="menu-label small ink2">No account matches {query}.</p> : null}
         </div>
+        {here.me.organizations
+          .filter((org) => org.needs)
+          .map((org) => (
+            <Link key={org.id} to="/orgs/$org/projects" params={{ org: org.id }} className="menu-item">
+              <span className="cut">{org.name}</span>
+              <span className="to-end tiny ink3">needs {org.needs === 'sso' ? 'single sign-on' : 'a second factor'}</span>
+            </Link>
+          ))}
         <Link to="/orgs/$org/projects" params={{ org: here.org.id }} className="menu-item" onClick={() => setOpened(false)}>
           Create a project or account
         </Link>
-        <Link to="/new-organisation" className="menu-item">
-          Start an organisation
-        </Link>
+        {here.me.sign_in.sso_organization_id ? null : (
+          <Link to="/new-organisation" className="menu-item">
+            Start an organisation
+          </Link>
+        )}
       </Popover.Dropdown>
     </Popover>
   );

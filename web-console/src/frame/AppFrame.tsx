@@ -1,6 +1,7 @@
 import { Link, useMatches, useParams } from '@tanstack/react-router';
 import { lazy, Suspense, useEffect } from 'react';
 import { setPrefs } from '../lib/prefs';
+import { AccountRequirement, OutsideSso, Requirement } from '../sign-in/gates';
 import { RemedyProvider } from '../ui/Remedy';
 import { AccountBanner } from './Banner';
 import { Entrance, NoEntry } from './Entrance';
@@ -73,12 +74,23 @@ export function AppFrame() {
     <Entrance>
       {(me, accounts) => {
         const found = accounts.find((entry) => entry.account.id === account);
+        const refusing = me.organizations.filter((org) => org.needs);
+        const org = refusing.find(({ id }) => id === found?.org.id);
+        if (org) return <Requirement me={me} org={org} />;
         if (found) return <AccountShell here={{ me, ...found }} />;
-        return (
+        const missing = me.sign_in.sso_organization_id ? (
+          <OutsideSso me={me} />
+        ) : (
           <NoEntry title="No such account">
             There is no account <span className="mono break">{account}</span> that you can see. It may belong to another
             organisation or be deleted.
           </NoEntry>
+        );
+        if (refusing.length === 0) return missing;
+        return (
+          <AccountRequirement me={me} account={account}>
+            {missing}
+          </AccountRequirement>
         );
       }}
     </Entrance>

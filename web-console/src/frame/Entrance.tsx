@@ -2,6 +2,7 @@ import { type ReactNode, useEffect } from 'react';
 import { ApiError, asApiError } from '../api/error';
 import { useMe, useTree } from '../api/queries';
 import type { Me } from '../api/types';
+import { EnterCode } from '../sign-in/gates';
 import { ErrorPanel } from '../ui/ErrorPanel';
 import { Brand } from '../ui/Page';
 import { Loading } from '../ui/states';
@@ -45,6 +46,7 @@ export function Entrance({ children }: { children: (me: Me, accounts: Omit<Here,
     if (noSession) goToLogin();
   }, [noSession]);
 
+  if (me.data?.sign_in.second_factor === 'pending') return <EnterCode me={me.data} />;
   if (me.data && tree.data) return children(me.data, tree.data);
   const failure = me.error ?? tree.error;
   return (

@@ -104,6 +104,7 @@ function Person({ me }: { me: Me }) {
         <Menu.Item onClick={() => setPrefs({ zone: zone === 'utc' ? 'local' : 'utc' })}>
           Show times in {zone === 'utc' ? 'local time' : 'UTC'}
         </Menu.Item>
+        <Menu.Item onClick={() => void navigate({ to: '/second-factor' })}>Second factor</Menu.Item>
         {me.staff ? <Menu.Item onClick={() => void navigate({ to: '/staff/tenants' })}>Staff area</Menu.Item> : null}
         <Menu.Item
           leftSection={<IconLogout size={16} stroke={1.6} aria-hidden="true" />}

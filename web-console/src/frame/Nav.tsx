@@ -1,4 +1,4 @@
-import { IconCloudDataConnection, IconFolders, IconGauge, IconReceipt, IconRipple, type IconStack2 } from '@tabler/icons-react';
+import { IconCloudDataConnection, IconFolders, IconGauge, IconLock, IconReceipt, IconRipple, type IconStack2 } from '@tabler/icons-react';
 import { Link } from '@tanstack/react-router';
 import { useAccount, useOnboarding } from '../api/queries';
 import { bytes, share } from '../lib/format';
@@ -48,6 +48,12 @@ export function OrgNav({ org, onGo }: { org: string; onGo?: () => void }) {
           <Link className="nav-link" to="/orgs/$org/limits" params={{ org }} onClick={onGo}>
             <IconGauge size={16} stroke={1.6} aria-hidden="true" />
             Limits
+          </Link>
+        </li>
+        <li>
+          <Link className="nav-link" to="/orgs/$org/sign-in" params={{ org }} onClick={onGo}>
+            <IconLock size={16} stroke={1.6} aria-hidden="true" />
+            Sign-in
           </Link>
         </li>
         {mayBill ? (

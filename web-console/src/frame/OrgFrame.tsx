@@ -1,5 +1,6 @@
 import { Link, useParams } from '@tanstack/react-router';
 import { usePrefs } from '../lib/prefs';
+import { OutsideSso, Requirement } from '../sign-in/gates';
 import { Brand } from '../ui/Page';
 import { AccountShell } from './AppFrame';
 import { OrgBanner } from './Banner';
@@ -15,6 +16,8 @@ export function OrgFrame() {
     <Entrance>
       {(me, accounts) => {
         const org = me.organizations.find((entry) => entry.id === id);
+        if (org?.needs) return <Requirement me={me} org={org} />;
+        if (!org && me.sign_in.sso_organization_id) return <OutsideSso me={me} />;
         if (!org) {
           return (
             <NoEntry title="No such organisation">

@@ -38,7 +38,7 @@ function useEntries(): Entry[] {
       kind: 'page',
       run: () => void navigate({ to, params }),
     });
-    const orgEntries = [{ to: '/orgs/$org/projects', name: 'Projects' } as const, { to: '/orgs/$org/limits', name: 'Limits' } as const, ...(mayBill ? BILLING_PAGES : [])].map(
+    const orgEntries = [{ to: '/orgs/$org/projects', name: 'Projects' } as const, { to: '/orgs/$org/limits', name: 'Limits' } as const, { to: '/orgs/$org/sign-in', name: 'Sign-in' } as const, ...(mayBill ? BILLING_PAGES : [])].map(
       ({ to, name }): Entry => ({ id: to, group: 'Go to', text: name, kind: 'page', run: () => void navigate({ to, params: { org } }) }),
     );
     const streamEntries = (streams.data?.data ?? []).map(

@@ -19,6 +19,7 @@ const ACTIONS: Record<string, readonly string[]> = {
   Buckets: ['kv_bucket.created', 'kv_bucket.updated', 'kv_bucket.deleted', 'object_bucket.created', 'object_bucket.deleted'],
   Credentials: ['credential.issued', 'user.revoked', 'revocation.created', 'signing_key_group.updated'],
   People: ['member.updated', 'member.removed', 'invitation.created', 'role.given'],
+  'Sign-in': ['sso.updated', 'sso.removed', 'sign_in_policy.updated'],
   Tokens: ['service_account.created', 'token.created', 'token.rotated', 'token.revoked'],
   Account: ['account.created', 'account.updated', 'account.deleted', 'export.created', 'import.created', 'stream_share.created', 'stream_share.revoked'],
   Billing: ['subscription.changed', 'budget.created', 'budget.updated', 'budget.lifted', 'billing_profile.updated', 'organization.standing_changed'],

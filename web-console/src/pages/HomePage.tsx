@@ -2,9 +2,10 @@ import { useQuery } from '../api/use-query';
 import { Navigate, useSearch } from '@tanstack/react-router';
 import { ApiError, asApiError } from '../api/error';
 import { meQuery, treeQuery, useOnboarding } from '../api/queries';
-import type { Bootstrap } from '../api/types';
+import type { Bootstrap, Me } from '../api/types';
 import { nextStep } from '../lib/onboarding';
 import { usePrefs } from '../lib/prefs';
+import { EnterCode, OutsideSso } from '../sign-in/gates';
 import { ErrorPanel } from '../ui/ErrorPanel';
 import { Brand } from '../ui/Page';
 import { StateMark, type State } from '../ui/StateMark';
@@ -65,7 +66,7 @@ function ToAccount({ account }: { account: string }) {
 }
 
 /** Opens an account of the organisation asked for, else the one opened last, else the person's own, else any. */
-function ChooseAccount({ own, member }: { own: string | null; member: boolean }) {
+function ChooseAccount({ own, me }: { own: string | null; me: Me }) {
   const { org } = useSearch({ from: '/' });
   const last = usePrefs().account;
   const tree = useQuery({ ...treeQuery, staleTime: 0 });
@@ -73,7 +74,13 @@ function ChooseAccount({ own, member }: { own: string | null; member: boolean })
   if (!tree.data || !tree.isFetchedAfterMount) return <Loading what="your account" rows={3} />;
   const all = tree.data;
   const chosen = all.find((entry) => entry.org.id === org) ?? all.find((entry) => entry.account.id === last) ?? all.find((entry) => entry.account.id === own) ?? all[0];
+  const refusing = me.organizations.filter((entry) => entry.needs);
+  const fallback = me.sign_in.sso_organization_id ? me.organizations[0] : refusing[0];
+  // The organisation's frame says what it requires, and needs no account.
+  const whole = refusing.find((entry) => entry.id === org) ?? (chosen ? undefined : fallback);
+  if (whole) return <Navigate to="/orgs/$org/projects" params={{ org: whole.id }} replace />;
   if (chosen) return <ToAccount account={chosen.account.id} />;
+  const member = me.organizations.length > 0;
   return (
     <div className="stack">
       <h1 className="h2">{member ? 'There is no account that you can open' : 'You are in no organisation'}</h1>
@@ -90,6 +97,8 @@ export function HomePage() {
     refetchInterval: (query) => (query.state.data && query.state.data.onboarding.bootstrap.state !== 'ready' ? 1_000 : false),
   });
   if (me.error instanceof ApiError && me.error.status === 401) return <Navigate to="/signup" replace />;
+  if (me.data?.sign_in.second_factor === 'pending') return <EnterCode me={me.data} />;
+  if (me.data?.sign_in.sso_organization_id && me.data.organizations.length === 0) return <OutsideSso me={me.data} />;
   if (me.data?.staff && me.data.organizations.length === 0) return <Navigate to="/staff/tenants" replace />;
   const bootstrap = me.data?.onboarding.bootstrap;
   return (
@@ -98,9 +107,9 @@ export function HomePage() {
         <p className="brand" style={{ padding: 0 }}>
           <Brand />
         </p>
-        {bootstrap ? (
+        {me.data && bootstrap ? (
           bootstrap.state === 'ready' ? (
-            <ChooseAccount own={bootstrap.account_id ?? null} member={Boolean(me.data?.organizations.length)} />
+            <ChooseAccount own={bootstrap.account_id ?? null} me={me.data} />
           ) : (
             <SettingUp bootstrap={bootstrap} />
           )

@@ -7,6 +7,8 @@ import { dateTime } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { roleMeans } from '../lib/roles';
 import { useCall } from '../lib/use-call';
+import { EnterCode } from '../sign-in/gates';
+import { SignOutButton } from '../sign-in/parts';
 import { AuthFrame } from '../ui/AuthFrame';
 import { Button } from '../ui/Button';
 import { ErrorLine, ErrorPanel } from '../ui/ErrorPanel';
@@ -44,6 +46,7 @@ export function InvitationPage() {
       window.location.assign(`/?org=${encodeURIComponent(joined.organization_id)}`);
     });
 
+  if (me.data?.sign_in.second_factor === 'pending') return <EnterCode me={me.data} />;
   const other = me.data && preview.data && me.data.user.email.toLowerCase() !== preview.data.email.toLowerCase();
   return (
     <AuthFrame tab="Invitation" gateOpen={preview.data !== undefined}>
@@ -68,6 +71,11 @@ export function InvitationPage() {
           <p className="small ink3">Good until {dateTime(preview.data.expires_at, zone)}.</p>
           {signedOut ? (
             <JoinWithPassword token={token} email={preview.data.email} organisation={preview.data.organization_name} />
+          ) : me.data?.sign_in.sso_organization_id ? (
+            <>
+              <p className="ink2">A session by single sign-on cannot accept invitations. Sign out, then open the link from the mail again.</p>
+              <SignOutButton />
+            </>
           ) : (
             <>
               {other ? <p className="error-line">You are signed in as {me.data?.user.email}. Only {preview.data.email} can accept: sign in with that address.</p> : null}

@@ -5,6 +5,7 @@ import { api, body } from '../api/client';
 import { ApiError } from '../api/error';
 import { useMe } from '../api/queries';
 import { useCall } from '../lib/use-call';
+import { EnterCode, OutsideSso } from '../sign-in/gates';
 import { AuthFrame } from '../ui/AuthFrame';
 import { Button } from '../ui/Button';
 import { ErrorLine } from '../ui/ErrorPanel';
@@ -47,6 +48,8 @@ export function NewOrganisationForm(): ReactElement {
 export function NewOrganisationPage(): ReactElement {
   const me = useMe();
   if (me.error instanceof ApiError && me.error.status === 401) return <Navigate to="/signup" replace />;
+  if (me.data?.sign_in.second_factor === 'pending') return <EnterCode me={me.data} />;
+  if (me.data?.sign_in.sso_organization_id) return <OutsideSso me={me.data} />;
   return (
     <AuthFrame tab="Start an organisation" gateOpen>
       <h1>Start an organisation</h1>

@@ -1,0 +1,23 @@
+import { IDS } from '../../testing/ids';
+import { A, type Shot } from './shot';
+
+/** Single sign-on and the second factor. */
+export const SIGN_IN: readonly Shot[] = [
+  {
+    name: 'sign-in-settings',
+    path: `/orgs/${IDS.org}/sign-in`,
+    before: (api) =>
+      (api.state.signIn.provider = { issuer: 'https://login.meridian-freight.example', client_id: 'penstock' }),
+  },
+  { name: 'sso-start', path: `/sso/${IDS.org}` },
+  { name: 'sso-required', path: A, before: (api) => (api.state.signIn.requireSso = true) },
+  { name: 'enter-code', path: A, before: (api) => (api.state.signIn.secondFactor = 'pending') },
+  {
+    name: 'second-factor',
+    path: '/second-factor',
+    act: async (page) => {
+      await page.getByRole('button', { name: 'Set up an app' }).click();
+      await page.getByTestId('totp-secret').waitFor();
+    },
+  },
+];

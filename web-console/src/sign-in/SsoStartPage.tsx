@@ -1,0 +1,40 @@
+import { Link, useParams } from '@tanstack/react-router';
+import { type ReactElement, useEffect } from 'react';
+import { asApiError } from '../api/error';
+import { useMe } from '../api/queries';
+import { ErrorPanel } from '../ui/ErrorPanel';
+import { isSignedOut, Sheet, SsoButton, ssoLoginUrl } from './parts';
+
+/** An organisation's sign-in URL. It asks before it ends a session, so that a link alone signs nobody out. */
+export function SsoStartPage(): ReactElement {
+  const { org } = useParams({ from: '/sso/$org' });
+  const me = useMe();
+  const path = `/orgs/${encodeURIComponent(org)}`;
+  const noSession = isSignedOut(me.error);
+  useEffect(() => {
+    if (noSession) window.location.replace(ssoLoginUrl(org, path));
+  }, [noSession, org, path]);
+  return (
+    <Sheet title="Single sign-on">
+      {noSession || me.isPending ? (
+        <p className="ink2">Going to the sign-in page.</p>
+      ) : me.data ? (
+        <>
+          <p className="ink2">
+            You are signed in as <b className="break">{me.data.user.email}</b>. Single sign-on ends this session first.
+          </p>
+          <SsoButton org={org} path={path} />
+          <Link to="/" search={{ org }}>
+            Keep this session
+          </Link>
+        </>
+      ) : (
+        <ErrorPanel
+          what="Your session could not be read"
+          error={asApiError(me.error)}
+          onRetry={() => void me.refetch()}
+        />
+      )}
+    </Sheet>
+  );
+}

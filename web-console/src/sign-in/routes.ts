@@ -1,0 +1,21 @@
+import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
+import { root } from '../root-route';
+
+declare module '@tanstack/react-router' {
+  interface HistoryState {
+    /** The page that sent the person to set up a second factor. */
+    returnTo?: string;
+  }
+}
+
+export const secondFactor = createRoute({
+  getParentRoute: () => root,
+  path: '/second-factor',
+  component: lazyRouteComponent(() => import('./SecondFactorPage'), 'SecondFactorPage'),
+});
+
+export const ssoStart = createRoute({
+  getParentRoute: () => root,
+  path: '/sso/$org',
+  component: lazyRouteComponent(() => import('./SsoStartPage'), 'SsoStartPage'),
+});
