@@ -110,11 +110,25 @@ final class KnownDifferences {
         if (subject.contains(".RESET.")) {
             return !any(named.and(c -> !hasReceiver(c)))
                     || !retains("limits")
+                    || any(named.and(c -> mayReadOldState(c, body)))
                     || (gaps && !body.matches("\\{\"seq\":[1-9]}"));
         }
         // Without acknowledgements no reply tells when an interest stream has removed a message.
         return subject.contains(".CREATE.")
                 && ((retains("interest") && body.contains("\"none\"")) || any(named.and(c -> changesKind(c, body))));
+    }
+
+    /**
+     * A reset to the first message empties the state in nats-server's memory, so it reads the consumer's file again.
+     * The reset does not write that file while an earlier write is still running.
+     */
+    private boolean mayReadOldState(JsonNode consumer, String reset) {
+        boolean pastFirst = reset.matches("\\{\"seq\":[2-9]}")
+                || (!reset.contains("seq")
+                        && consumer.at("/ack_floor/stream_seq").asLong() > 0);
+        return !pastFirst
+                && config.path("storage").asText().equals("file")
+                && consumer.at("/delivered/consumer_seq").asLong() > 0;
     }
 
     /** Whether a request changes the filters of a consumer, or makes it durable. */
