@@ -52,7 +52,7 @@ class ArchitectureTest {
                     "advisor",
                     "alert",
                     "webhook"),
-            List.of("bootstrap", "identity", "signup", "gate"));
+            List.of("bootstrap", "secondfactor", "sso", "identity", "signup", "gate"));
 
     @Test
     void noPackageUsesAHigherLayer() {

@@ -100,7 +100,7 @@ class OperationMatrixTest extends ApiTest {
                     .fieldNames()
                     .forEachRemaining(out::add);
         }
-        out.removeIf(field -> !field.matches(".*_ids?") || "tax_id".equals(field));
+        out.removeIf(field -> !field.matches(".*_ids?") || "tax_id".equals(field) || "client_id".equals(field));
         return out;
     }
 

@@ -62,12 +62,12 @@ public class PersonalTokenResource {
     Idempotency idempotency;
 
     @GET
-    @Self
+    @Self(sso = true)
     public Paging.Page<TokenViews.ApiToken> list(@Context UriInfo uri) {
         Window window = paging.window(uri);
         var who = request.principal();
         List<ApiTokenEntity> own = tenancy.asUser(who, () -> rows.list("ownerId = ?1 order by id", who.userId()));
-        Set<String> joined = organizations.memberships(who).stream()
+        Set<String> joined = organizations.admitting(who).stream()
                 .map(Organizations.Membership::id)
                 .collect(Collectors.toSet());
         List<TokenViews.ApiToken> shown = own.stream()
@@ -78,7 +78,7 @@ public class PersonalTokenResource {
     }
 
     @POST
-    @Self
+    @Self(sso = true)
     @Consumes("application/json")
     public Response create(byte[] body) {
         TokenForms.PersonalTokenCreate form = bodies.read(body, TokenForms.PersonalTokenCreate.class);
@@ -94,14 +94,14 @@ public class PersonalTokenResource {
     }
 
     @GET
-    @Self
+    @Self(sso = true)
     @Path("/{token}")
     public Response get(@PathParam("token") String id) {
         return Etags.answer(tenancy.onResource(request.principal(), id, scope -> views.view(scope, own(scope, id))));
     }
 
     @DELETE
-    @Self
+    @Self(sso = true)
     @Path("/{token}")
     public Response revoke(@PathParam("token") String id, @HeaderParam("If-Match") String ifMatch) {
         tenancy.onResource(request.principal(), id, scope -> {
@@ -114,7 +114,7 @@ public class PersonalTokenResource {
     }
 
     @POST
-    @Self
+    @Self(sso = true)
     @Path("/{token}/actions/rotate")
     @Consumes("application/json")
     public Response rotate(@PathParam("token") String id, byte[] body) {

@@ -84,12 +84,12 @@ public class PrincipalResource {
             List<String> trace) {}
 
     @GET
-    @Self(tokens = true)
+    @Self(tokens = true, sso = true)
     @Path("/principal")
     public PrincipalView principal() {
         Principal who = request.principal();
         TokenGrant token = who.token();
-        List<PrincipalOrganization> all = organizations.memberships(who).stream()
+        List<PrincipalOrganization> all = organizations.admitting(who).stream()
                 .map(membership -> tenancy.onResource(who, membership.id(), scope -> organization(membership, scope)))
                 .toList();
         return new PrincipalView(
@@ -126,7 +126,7 @@ public class PrincipalResource {
     }
 
     @GET
-    @Self(tokens = true)
+    @Self(tokens = true, sso = true)
     @Path("/roles")
     public RoleList roles() {
         return new RoleList(Arrays.stream(Role.values())

@@ -73,7 +73,7 @@ class Sender {
                 WebhookSignature.headers(key.get(), delivery.id, clock.instant(), delivery.notice);
         return switch (webhooks.post(WebhookUrl.parse(channel.target), signature, delivery.notice)) {
             case Webhooks.Result.Unanswered(String reason) -> new Outcome(null, reason);
-            case Webhooks.Result.Answered(int status) ->
+            case Webhooks.Result.Answered(int status, String _) ->
                 new Outcome(
                         status,
                         switch (status / 100) {

@@ -31,7 +31,7 @@ public class RegionResource {
     public record RegionList(List<Region> data) {}
 
     @GET
-    @Self(tokens = true)
+    @Self(tokens = true, sso = true)
     public RegionList list() {
         health.refreshIfOld();
         return new RegionList(regions.all().stream()

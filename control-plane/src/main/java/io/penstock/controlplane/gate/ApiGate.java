@@ -6,6 +6,7 @@ import io.penstock.controlplane.identity.Identities;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Principal;
+import io.penstock.controlplane.tenancy.SignIn;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Public;
 import io.penstock.controlplane.web.RateLimits;
@@ -82,12 +83,28 @@ public class ApiGate {
         Principal who = session == null ? token(authorization, routing) : session.principal();
         request.principal(who);
         limits.principal(who, RateLimits.Kind.of(request.method(), request.path()), routing);
+        if (session != null) {
+            requireSignIn(operation.getAnnotation(Self.class), who.signIn());
+        }
         if (operation.isAnnotationPresent(Staff.class)) {
             requireStaff(session);
         } else {
             authorize(operation, who);
         }
         RequestBounds.readChunkedBody(context, routing);
+    }
+
+    /** {@code self} is null for an operation on an object, whose organisation has its own rules. */
+    private static void requireSignIn(Self self, SignIn signIn) {
+        if (signIn.secondFactor() == SignIn.SecondFactor.PENDING && (self == null || !self.beforeSecondFactor())) {
+            throw ProblemException.of(
+                    ErrorCode.SECOND_FACTOR_REQUIRED, "Enter the code of your authenticator app first.");
+        }
+        if (signIn.bySso() && self != null && !self.sso()) {
+            throw ProblemException.of(
+                    ErrorCode.PERMISSION_DENIED,
+                    "A session by single sign-on acts only in its organisation. Sign out, and sign in with your password.");
+        }
     }
 
     /** {@code session} is null for an API token, which is never staff. */

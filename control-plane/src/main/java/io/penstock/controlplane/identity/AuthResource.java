@@ -45,13 +45,13 @@ public class AuthResource {
     public record LogoutResult(String redirect) {}
 
     @GET
-    @Self
+    @Self(sso = true, beforeSecondFactor = true)
     @Path("/login")
     public Response login(@QueryParam("redirect") String redirect) {
         Principal who = request.principal();
         users.signedIn(who);
-        if (!identities.current().staff()) {
-            bootstraps.start(who);
+        if (!identities.current().staff() && !who.signIn().bySso()) {
+            bootstraps.start(who.withoutSignInRules());
         }
         return Response.seeOther(URI.create(ownPath(redirect))).build();
     }
@@ -67,7 +67,7 @@ public class AuthResource {
     }
 
     @POST
-    @Self
+    @Self(sso = true, beforeSecondFactor = true)
     @Path("/logout")
     @Produces("application/json")
     public Response logout(@CookieParam(COOKIE) String session) {

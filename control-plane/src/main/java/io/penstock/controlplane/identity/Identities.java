@@ -2,7 +2,9 @@ package io.penstock.controlplane.identity;
 
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.secondfactor.SecondFactors;
 import io.penstock.controlplane.tenancy.Principal;
+import io.penstock.controlplane.tenancy.SignIn;
 import io.penstock.controlplane.web.Outages;
 import io.quarkus.oidc.RefreshToken;
 import io.quarkus.security.identity.CurrentIdentityAssociation;
@@ -11,8 +13,11 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.json.JsonString;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.eclipse.microprofile.jwt.JsonWebToken;
 import org.jboss.logging.Logger;
 
@@ -23,6 +28,9 @@ public class Identities {
     /** The ID token's claim that holds the person's realm roles. */
     private static final String ROLES = "penstock_roles";
 
+    /** The claim that names the identity provider through which Keycloak signed the person in. */
+    private static final String PROVIDER = "penstock_provider";
+
     private static final String STAFF_ROLE = "penstock-staff";
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -31,6 +39,9 @@ public class Identities {
 
     @Inject
     Users users;
+
+    @Inject
+    SecondFactors factors;
 
     /** A person and the identity provider's id of the session, which stays the same when tokens are refreshed. */
     public record Session(Principal principal, String sid, boolean staff) {}
@@ -57,26 +68,23 @@ public class Identities {
     }
 
     private Session session(SecurityIdentity identity) {
-        if (identity.getPrincipal() instanceof JsonWebToken token) {
-            String email = token.getClaim("email");
-            String name = token.getClaim("name");
-            String sid = token.getClaim("sid");
-            return session(token.getSubject(), email, name, sid, token.getClaim(ROLES));
-        }
-        return session(
-                identity.getAttribute("sub"),
-                identity.getAttribute("email"),
-                identity.getAttribute("name"),
-                identity.getAttribute("sid"),
-                identity.getAttribute(ROLES));
-    }
-
-    private Session session(String sub, String email, String name, String sid, Object roles) {
+        Function<String, Object> claims =
+                identity.getPrincipal() instanceof JsonWebToken token ? token::getClaim : identity::getAttribute;
+        String sub = (String) claims.apply("sub");
+        String email = (String) claims.apply("email");
         if (sub == null || email == null) {
             throw unauthenticated();
         }
-        String shown = name == null || name.isBlank() ? email : name;
-        return new Session(users.principal(sub, email, shown), sid == null ? "" : sid, isStaff(roles));
+        String name = (String) claims.apply("name");
+        String sid = Objects.toString(claims.apply("sid"), "");
+        String provider = (String) claims.apply(PROVIDER);
+        Principal who = users.principal(sub, email, name == null || name.isBlank() ? email : name);
+        SignIn signIn = new SignIn(
+                // Providers that the operator added to the realm are trusted like the password.
+                provider != null && provider.startsWith("org_") ? provider : null,
+                claims.apply("auth_time") instanceof Number at ? Instant.ofEpochSecond(at.longValue()) : Instant.EPOCH,
+                factors.state(who, sid));
+        return new Session(who.signedIn(signIn), sid, !signIn.bySso() && isStaff(claims.apply(ROLES)));
     }
 
     private static boolean isStaff(Object roles) {

@@ -16,9 +16,10 @@ import org.keycloak.admin.client.CreatedResponseUtil;
 import org.keycloak.admin.client.Keycloak;
 import org.keycloak.admin.client.resource.UsersResource;
 import org.keycloak.representations.idm.CredentialRepresentation;
+import org.keycloak.representations.idm.FederatedIdentityRepresentation;
 import org.keycloak.representations.idm.UserRepresentation;
 
-/** Keycloak's users of one realm, with a service account that may manage users and nothing else. */
+/** Keycloak's users of one realm, with a service account that may manage users and identity providers. */
 @ApplicationScoped
 @ActivateRequestContext
 @CircuitBreaker(requestVolumeThreshold = 10, failureRatio = 0.5, delay = 5000, skipOn = ProblemException.class)
@@ -75,6 +76,11 @@ public class KeycloakDirectory implements UserDirectory {
 
     @Override
     public void endSessions(String id) {
+        // Whoever knew the former password could have linked an identity of their own.
+        users().get(id).getFederatedIdentity().stream()
+                .map(FederatedIdentityRepresentation::getIdentityProvider)
+                .filter(provider -> provider.startsWith("org_"))
+                .forEach(users().get(id)::removeFederatedIdentity);
         users().get(id).logout();
         keycloak.realm(realm).attackDetection().clearBruteForceForUser(id);
     }

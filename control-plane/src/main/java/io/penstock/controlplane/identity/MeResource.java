@@ -5,7 +5,9 @@ import io.penstock.controlplane.bootstrap.Bootstraps;
 import io.penstock.controlplane.org.Organizations;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.secondfactor.SecondFactors;
 import io.penstock.controlplane.tenancy.Principal;
+import io.penstock.controlplane.tenancy.SignIn;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.RequestInfo;
 import io.penstock.controlplane.web.Self;
@@ -20,6 +22,7 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Response;
 import java.util.List;
+import java.util.Locale;
 
 /** Who is signed in. */
 @Path("/v1/me")
@@ -50,11 +53,17 @@ public class MeResource {
     @Inject
     Bodies bodies;
 
+    @Inject
+    SecondFactors factors;
+
     /** The person. */
     public record MeUser(String id, String email, String name) {}
 
     /** What the first sign-in sets up. */
     public record MeOnboarding(BootstrapView bootstrap) {}
+
+    /** How the session was opened. */
+    public record MeSignIn(String ssoOrganizationId, String secondFactor, int recoveryCodesLeft) {}
 
     /** The answer. */
     public record Me(
@@ -62,7 +71,8 @@ public class MeResource {
             List<Organizations.Membership> organizations,
             String csrfToken,
             MeOnboarding onboarding,
-            boolean staff) {}
+            boolean staff,
+            MeSignIn signIn) {}
 
     /** The confirmation. */
     public record MeDelete(
@@ -70,21 +80,27 @@ public class MeResource {
             String email) {}
 
     @GET
-    @Self
+    @Self(sso = true, beforeSecondFactor = true)
     public Me me() {
         Identities.Session session = identities.current();
         var who = session.principal();
-        List<Organizations.Membership> memberships = organizations.memberships(who);
+        SignIn signIn = who.signIn();
+        boolean pending = signIn.secondFactor() == SignIn.SecondFactor.PENDING;
+        List<Organizations.Membership> memberships = pending ? List.of() : organizations.memberships(who);
         // Looking at the set-up would start one, and staff get no organisation by signing in.
-        BootstrapView setUp = session.staff() && memberships.isEmpty()
+        BootstrapView setUp = pending || signIn.bySso() || (session.staff() && memberships.isEmpty())
                 ? new BootstrapView("ready", List.of(), null, null, null, null)
-                : bootstraps.view(who);
+                : bootstraps.view(who.withoutSignInRules());
         return new Me(
                 new MeUser(who.userId(), who.email(), who.name()),
                 memberships,
                 csrf.token(session),
                 new MeOnboarding(setUp),
-                session.staff());
+                session.staff(),
+                new MeSignIn(
+                        signIn.provider(),
+                        signIn.secondFactor().name().toLowerCase(Locale.ROOT),
+                        signIn.secondFactor() == SignIn.SecondFactor.VERIFIED ? factors.recoveryCodesLeft(who) : 0));
     }
 
     /** Ends the person and this session. `email` is the own one, so that nobody does it by a slip. */
@@ -99,7 +115,7 @@ public class MeResource {
             throw ProblemException.invalidField(
                     ErrorCode.VALIDATION_FAILED, "email", "match", "write your own address to confirm");
         }
-        persons.delete(who);
+        persons.delete(who.withoutSignInRules());
         if (session != null) {
             sessions.end(session);
         }

@@ -5,6 +5,9 @@ import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.org.Organizations;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.secondfactor.SecondFactors;
+import io.penstock.controlplane.sso.IdentityBroker;
+import io.penstock.controlplane.sso.SignInSettings;
 import io.penstock.controlplane.tenancy.Principal;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
@@ -44,6 +47,15 @@ public class Persons {
     UserDirectory directory;
 
     @Inject
+    SecondFactors factors;
+
+    @Inject
+    SignInSettings signIn;
+
+    @Inject
+    IdentityBroker broker;
+
+    @Inject
     Audit audit;
 
     @Inject
@@ -59,6 +71,7 @@ public class Persons {
         List<Organizations.Membership> joined = organizations.memberships(who);
         List<String> ownerless = new ArrayList<>();
         List<String> withAccounts = new ArrayList<>();
+        List<String> closingWithSso = new ArrayList<>();
         for (Organizations.Membership membership : joined) {
             tenancy.onOrganization(who, membership.id(), scope -> {
                 if (members.isLastOwner(scope, who.userId())) {
@@ -66,6 +79,8 @@ public class Persons {
                         ownerless.add(scope.orgId());
                     } else if (accounts(scope) > 0) {
                         withAccounts.add(scope.orgId());
+                    } else if (signIn.hasProvider(scope)) {
+                        closingWithSso.add(scope.orgId());
                     }
                 }
                 return null;
@@ -73,6 +88,7 @@ public class Persons {
         }
         refuse(ErrorCode.LAST_OWNER, "Make somebody else owner of these organisations first.", ownerless);
         refuse(ErrorCode.HAS_DEPENDENTS, "Delete the accounts of these organisations first.", withAccounts);
+        closingWithSso.forEach(broker::remove);
         joined.forEach(membership -> tenancy.onOrganization(who, membership.id(), scope -> leave(scope, who)));
         directory.disable(who.sub());
         tenancy.asUser(who, () -> {
@@ -124,6 +140,7 @@ public class Persons {
 
     private void forget(Principal who) {
         Instant now = clock.instant();
+        factors.forget(who);
         database.createNativeQuery(
                         "update app_user set email = ?2, name = 'Deleted person', deleted_at = ?3 where id = ?1")
                 .setParameter(1, who.userId())

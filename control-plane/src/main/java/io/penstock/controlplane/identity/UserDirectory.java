@@ -18,7 +18,7 @@ public interface UserDirectory {
     /** From now on the user can sign in. Harmless when repeated. */
     void markVerified(String id);
 
-    /** Ends all sessions, and what held the user back after wrong passwords. */
+    /** Ends all sessions, the links to organisations' providers, and what held the user back after wrong passwords. */
     void endSessions(String id);
 
     /** The user cannot sign in any more; all sessions end. Harmless when repeated. */

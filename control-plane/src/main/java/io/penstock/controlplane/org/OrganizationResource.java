@@ -89,11 +89,11 @@ public class OrganizationResource {
             String name) {}
 
     @GET
-    @Self(tokens = true)
+    @Self(tokens = true, sso = true)
     @Path("/orgs")
     public Paging.Page<Organization> list(@Context UriInfo uri) {
         Window window = paging.window(uri);
-        List<Organization> all = organizations.memberships(request.principal()).stream()
+        List<Organization> all = organizations.admitting(request.principal()).stream()
                 .map(membership -> tenancy.onResource(request.principal(), membership.id(), this::loadIfAllowed))
                 .flatMap(Optional::stream)
                 .toList();

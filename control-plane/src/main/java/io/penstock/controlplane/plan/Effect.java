@@ -22,6 +22,8 @@ enum Effect {
 
     /** Starting an organisation and accepting an invitation check the standing themselves. */
     private static final Pattern OUTSIDE = Pattern.compile("\\w+ /v1/staff/.*"
+            // Securing the sign-in must work in every standing.
+            + "|POST /v1/me/second-factor/.*|PUT .*/(?:sso|sign-in-policy)"
             + "|POST (?:/auth/logout|/v1/orgs|/v1/me/actions/delete|/v1/invitations/(?:accept|preview))");
 
     /**

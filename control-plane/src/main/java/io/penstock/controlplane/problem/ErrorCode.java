@@ -28,6 +28,10 @@ public enum ErrorCode {
     PERMISSION_DENIED(403, "Your role does not allow this"),
     /** The API token may not be used from there. */
     IP_NOT_ALLOWED(403, "Not from this address"),
+    /** The organisation admits only sessions through its identity provider. */
+    SSO_REQUIRED(403, "Single sign-on is required"),
+    /** The session has given no code of an authenticator app. */
+    SECOND_FACTOR_REQUIRED(403, "A second factor is required"),
     /** The account is suspended. */
     ACCOUNT_SUSPENDED(403, "The account is suspended"),
     /** No such thing, or not yours. */

@@ -2,9 +2,10 @@ package io.penstock.controlplane.tenancy;
 
 /**
  * Who acts. `userId` is ours (`usrp_…` or `sa_…`), `sub` the identity provider's and empty for a service account, `name` is what people
- * call it, `token` is null for a person with a session.
+ * call it, `token` is null for a person with a session, and `signIn` is null for everybody else.
  */
-public record Principal(Kind kind, String userId, String sub, String email, String name, TokenGrant token) {
+public record Principal(
+        Kind kind, String userId, String sub, String email, String name, TokenGrant token, SignIn signIn) {
     /** What acts. */
     public enum Kind {
         /** A person, with a session or a personal token. */
@@ -17,7 +18,12 @@ public record Principal(Kind kind, String userId, String sub, String email, Stri
         }
     }
 
-    /** A person with a session. */
+    /** Without a session. */
+    public Principal(Kind kind, String userId, String sub, String email, String name, TokenGrant token) {
+        this(kind, userId, sub, email, name, token, null);
+    }
+
+    /** A person for whom the service itself acts. */
     public Principal(String userId, String sub, String email, String name) {
         this(Kind.USER, userId, sub, email, name, null);
     }
@@ -25,6 +31,15 @@ public record Principal(Kind kind, String userId, String sub, String email, Stri
     /** A service account; it has no e-mail. */
     public static Principal serviceAccount(String id, String name, TokenGrant token) {
         return new Principal(Kind.SERVICE_ACCOUNT, id, "", null, name, token);
+    }
+
+    public Principal signedIn(SignIn how) {
+        return new Principal(kind, userId, sub, email, name, token, how);
+    }
+
+    /** For the service's own work in all of the person's organisations, whatever they require of sessions. */
+    public Principal withoutSignInRules() {
+        return signedIn(null);
     }
 
     /** The e-mail of a person, the name of a service account. */

@@ -44,7 +44,7 @@ public class Tenancy {
         return transaction("", who.userId(), who.sub(), "", work);
     }
 
-    /** Within the organisation that owns the object `id`, if `who` belongs to it; 404 else. */
+    /** Within the organisation that owns the object `id`, if `who` belongs to it (404 else) and meets its {@link SignInRules}. */
     public <T> T onResource(Principal who, String id, Function<Scope, T> work) {
         return transaction("", who.userId(), who.sub(), "", () -> {
             Scope scope = find(who, id);
@@ -87,7 +87,8 @@ public class Tenancy {
     /** One query: where the object is, and each role of `who` there. Without any role one row without a role comes. */
     private Scope find(Principal who, String id) {
         List<?> found = database.createNativeQuery(
-                        "select r.org_id, r.project_id, a.role, a.project_id as role_project from resource_locator r"
+                        "select r.org_id, r.project_id, a.role, a.project_id as role_project, " + SignInRules.COLUMNS
+                                + " from resource_locator r join organization o on o.id = r.org_id"
                                 + " left join role_assignment a on a.org_id = r.org_id and a.principal_id = ?2"
                                 + " where r.id = ?1 and (exists (select from membership m"
                                 + " where m.org_id = r.org_id and m.user_id = ?2) or exists (select from"
@@ -108,7 +109,10 @@ public class Tenancy {
                 .filter(row -> row[2] != null)
                 .map(row -> new Rights.Given(Role.of((String) row[2]), (String) row[3]))
                 .toList();
-        return new Scope(orgId, projectId, who, Rights.of(given).limitedTo(who.token()));
+        Rights rights = Rights.of(given);
+        SignInRules.of(orgId, (Object[]) found.getFirst(), 4)
+                .admit(who.signIn(), rights.organizationRole() == Role.OWNER);
+        return new Scope(orgId, projectId, who, rights.limitedTo(who.token()));
     }
 
     /** For work that the organisation's own state asks for, without a person at the other end. */

@@ -11,4 +11,10 @@ import java.lang.annotation.Target;
 public @interface Self {
     /** Whether API tokens may call it; else only a person with a session. */
     boolean tokens() default false;
+
+    /** Whether a session through an organisation's provider may call it. Such a call must concern no other organisation. */
+    boolean sso() default false;
+
+    /** Whether a session may call it before it has given its code. */
+    boolean beforeSecondFactor() default false;
 }

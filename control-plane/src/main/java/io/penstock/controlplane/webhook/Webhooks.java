@@ -1,10 +1,13 @@
 package io.penstock.controlplane.webhook;
 
 import io.penstock.controlplane.web.Durations;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
@@ -26,12 +29,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import javax.net.ssl.SSLException;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
- * Posts to a tenant's address. It resolves the host once, checks every address, and connects to a checked one. It follows no redirect
- * and reads only the answer's status. Calls block; thread-safe.
+ * Calls a tenant's address. It resolves the host once, checks every address, and connects to a checked one. It follows no redirect
+ * and reads only the status of a post's answer. Calls block; thread-safe.
  */
 @Singleton
 public class Webhooks {
@@ -48,7 +52,8 @@ public class Webhooks {
 
     /** How an attempt ended. */
     public sealed interface Result {
-        record Answered(int status) implements Result {}
+        /** {@code body} is empty for a post. */
+        record Answered(int status, String body) implements Result {}
 
         /** {@code reason} is for the tenant. */
         record Unanswered(String reason) implements Result {}
@@ -100,25 +105,51 @@ public class Webhooks {
     }
 
     public Result post(WebhookUrl url, Map<String, String> headers, String body) {
+        return call(HttpMethod.POST, url, request -> {
+            headers.forEach(request::putHeader);
+            return request.send(body)
+                    .map(answer ->
+                            new Result.Answered(answer.exceptionHandler(_ -> {}).statusCode(), ""));
+        });
+    }
+
+    public Result get(WebhookUrl url, int maxBytes) {
+        return call(HttpMethod.GET, url, request -> request.send().compose(answer -> read(answer, maxBytes)));
+    }
+
+    private static io.vertx.core.Future<Result> read(HttpClientResponse answer, int maxBytes) {
+        Promise<Result> result = Promise.promise();
+        Buffer body = Buffer.buffer();
+        answer.exceptionHandler(result::tryFail)
+                .endHandler(_ -> result.tryComplete(new Result.Answered(answer.statusCode(), body.toString())))
+                .handler(chunk -> {
+                    if (body.length() + chunk.length() > maxBytes) {
+                        result.tryComplete(new Result.Unanswered("the answer is longer than " + maxBytes + " bytes"));
+                    } else {
+                        body.appendBuffer(chunk);
+                    }
+                });
+        return result.future();
+    }
+
+    private Result call(
+            HttpMethod method, WebhookUrl url, Function<HttpClientRequest, io.vertx.core.Future<Result>> exchange) {
         List<InetAddress> addresses;
         try {
             addresses = check(url);
         } catch (IllegalArgumentException refused) {
             return new Result.Unanswered(refused.getMessage());
         }
-        CompletableFuture<Integer> status = new CompletableFuture<>();
-        connect(url, addresses.subList(0, Math.min(addresses.size(), ADDRESSES_TRIED)))
+        CompletableFuture<Result> result = new CompletableFuture<>();
+        connect(method, url, addresses.subList(0, Math.min(addresses.size(), ADDRESSES_TRIED)))
                 .compose(request -> {
-                    var _ = status.whenComplete((_, _) -> request.connection().close());
-                    headers.forEach(request::putHeader);
-                    return request.send(body);
+                    var _ = result.whenComplete((_, _) -> request.connection().close());
+                    return exchange.apply(request);
                 })
-                .onSuccess(answer ->
-                        status.complete(answer.exceptionHandler(_ -> {}).statusCode()))
-                .onFailure(status::completeExceptionally);
+                .onSuccess(result::complete)
+                .onFailure(result::completeExceptionally);
         try {
-            return new Result.Answered(
-                    status.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).get());
+            return result.orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).get();
         } catch (ExecutionException failed) {
             return new Result.Unanswered(reason(failed.getCause()));
         } catch (InterruptedException stopping) {
@@ -127,9 +158,10 @@ public class Webhooks {
         }
     }
 
-    private io.vertx.core.Future<HttpClientRequest> connect(WebhookUrl url, List<InetAddress> addresses) {
+    private io.vertx.core.Future<HttpClientRequest> connect(
+            HttpMethod method, WebhookUrl url, List<InetAddress> addresses) {
         RequestOptions options = new RequestOptions()
-                .setMethod(HttpMethod.POST)
+                .setMethod(method)
                 .setServer(SocketAddress.inetSocketAddress(new InetSocketAddress(addresses.getFirst(), url.port())))
                 .setHost(url.literal().map(InetAddress::getHostAddress).orElse(url.host()))
                 .setPort(url.port())
@@ -143,7 +175,7 @@ public class Webhooks {
         return client.request(options)
                 .recover(failure -> addresses.size() == 1
                         ? io.vertx.core.Future.failedFuture(failure)
-                        : connect(url, addresses.subList(1, addresses.size())));
+                        : connect(method, url, addresses.subList(1, addresses.size())));
     }
 
     private String reason(Throwable failure) {

@@ -12,9 +12,11 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 
 /** A browser of one person. Every answer is held against the OpenAPI document. */
 public final class ApiClient {
@@ -59,6 +61,23 @@ public final class ApiClient {
         becomeStaff();
         session.put("X-CSRF-Token", get("/v1/me").text("csrf_token"));
         return this;
+    }
+
+    /** A new session of the same person, through this organisation's provider or, with null, by password. */
+    public ApiClient anotherSession(String provider) {
+        return anotherSession(provider, Instant.now());
+    }
+
+    public ApiClient anotherSession(String provider, Instant at) {
+        ApiClient other = new ApiClient(base);
+        other.session.put(
+                TestingIdentity.HEADER,
+                session.get(TestingIdentity.HEADER).replace("|sid-", "|sid-" + UUID.randomUUID()));
+        if (provider != null) {
+            other.session.put(TestingIdentity.PROVIDER, provider + "|" + at.getEpochSecond());
+        }
+        other.session.put("X-CSRF-Token", other.get("/v1/me").text("csrf_token"));
+        return other;
     }
 
     public void becomeStaff() {

@@ -45,6 +45,7 @@ public class QuickProfile implements QuarkusTestProfile {
         return Set.of(
                 TestingIdentity.class,
                 TestingUserDirectory.class,
+                TestingIdentityBroker.class,
                 TestingAccountService.class,
                 TestingBroker.class,
                 TestingNodeQuestions.class,

@@ -17,6 +17,9 @@ import java.util.List;
 public class TestingIdentity implements HttpAuthenticationMechanism {
     static final String HEADER = "X-Testing-Session";
 
+    /** For a session by single sign-on: `provider|auth_time`. */
+    static final String PROVIDER = "X-Testing-Provider";
+
     @Override
     public Uni<SecurityIdentity> authenticate(RoutingContext context, IdentityProviderManager manager) {
         String session = context.request().getHeader(HEADER);
@@ -24,9 +27,14 @@ public class TestingIdentity implements HttpAuthenticationMechanism {
             return Uni.createFrom().nullItem();
         }
         String[] parts = session.split("\\|");
+        QuarkusSecurityIdentity.Builder identity = QuarkusSecurityIdentity.builder();
+        String provider = context.request().getHeader(PROVIDER);
+        if (provider != null) {
+            String[] claims = provider.split("\\|", -1);
+            identity.addAttribute("penstock_provider", claims[0]).addAttribute("auth_time", Long.valueOf(claims[1]));
+        }
         return Uni.createFrom()
-                .item(QuarkusSecurityIdentity.builder()
-                        .setPrincipal(() -> parts[0])
+                .item(identity.setPrincipal(() -> parts[0])
                         .addAttribute("sub", parts[0])
                         .addAttribute("email", parts[1])
                         .addAttribute("sid", parts[2])

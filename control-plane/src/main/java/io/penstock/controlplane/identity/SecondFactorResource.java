@@ -1,0 +1,107 @@
+package io.penstock.controlplane.identity;
+
+import io.penstock.controlplane.audit.Audit;
+import io.penstock.controlplane.org.Organizations;
+import io.penstock.controlplane.secondfactor.SecondFactors;
+import io.penstock.controlplane.tenancy.Principal;
+import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.web.Bodies;
+import io.penstock.controlplane.web.Self;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.validation.constraints.NotBlank;
+import jakarta.validation.constraints.Size;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Response;
+import java.util.List;
+import java.util.Map;
+
+/** The own authenticator app. */
+@Path("/v1/me/second-factor/actions")
+@Produces("application/json")
+@RunOnVirtualThread
+public class SecondFactorResource {
+    private final Identities identities;
+    private final SecondFactors factors;
+    private final Organizations organizations;
+    private final Tenancy tenancy;
+    private final Audit audit;
+    private final Bodies bodies;
+
+    /** A code of the app, or a recovery code. */
+    public record SecondFactorCode(
+            @NotBlank(message = "a code is needed") @Size(max = 64, message = "at most 64 characters")
+            String code) {}
+
+    /** Shown once. */
+    public record RecoveryCodes(List<String> recoveryCodes) {}
+
+    SecondFactorResource(
+            Identities identities,
+            SecondFactors factors,
+            Organizations organizations,
+            Tenancy tenancy,
+            Audit audit,
+            Bodies bodies) {
+        this.identities = identities;
+        this.factors = factors;
+        this.organizations = organizations;
+        this.tenancy = tenancy;
+        this.audit = audit;
+        this.bodies = bodies;
+    }
+
+    @POST
+    @Self
+    @Path("/start")
+    public SecondFactors.Secret start() {
+        return factors.start(identities.current().principal());
+    }
+
+    @POST
+    @Self
+    @Path("/confirm")
+    @Consumes("application/json")
+    public RecoveryCodes confirm(byte[] body) {
+        Identities.Session session = identities.current();
+        List<String> codes = factors.confirm(session.principal(), session.sid(), code(body));
+        record(session.principal(), "member.second_factor_enabled");
+        return new RecoveryCodes(codes);
+    }
+
+    @POST
+    @Self(sso = true, beforeSecondFactor = true)
+    @Path("/verify")
+    @Consumes("application/json")
+    public Response verify(byte[] body) {
+        Identities.Session session = identities.current();
+        factors.verify(session.principal(), session.sid(), code(body));
+        return Response.noContent().build();
+    }
+
+    @POST
+    @Self
+    @Path("/remove")
+    @Consumes("application/json")
+    public Response remove(byte[] body) {
+        Principal who = identities.current().principal();
+        factors.remove(who, code(body));
+        record(who, "member.second_factor_removed");
+        return Response.noContent().build();
+    }
+
+    private String code(byte[] body) {
+        return bodies.read(body, SecondFactorCode.class).code();
+    }
+
+    private void record(Principal who, String action) {
+        for (Organizations.Membership membership : organizations.memberships(who)) {
+            tenancy.onOrganization(who.withoutSignInRules(), membership.id(), scope -> {
+                audit.success(scope, action, "/v1/orgs/" + scope.orgId() + "/members/" + who.userId(), Map.of());
+                return null;
+            });
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.penstock.controlplane.sso;
+
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.control.ActivateRequestContext;
+import jakarta.ws.rs.ProcessingException;
+import jakarta.ws.rs.WebApplicationException;
+import jakarta.ws.rs.core.Response;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.eclipse.microprofile.faulttolerance.Timeout;
+import org.jboss.logging.Logger;
+import org.keycloak.admin.client.Keycloak;
+import org.keycloak.admin.client.resource.IdentityProvidersResource;
+import org.keycloak.representations.idm.IdentityProviderRepresentation;
+
+/** The realm's identity providers. */
+@ApplicationScoped
+@ActivateRequestContext
+@Timeout(20_000)
+public class KeycloakBroker implements IdentityBroker {
+    private static final Logger LOG = Logger.getLogger(KeycloakBroker.class);
+
+    /** Made by {@code realm apply}. It links only after the person's password, and creates no user. */
+    private static final String LINK_FLOW = "penstock-link-by-password";
+
+    private final Keycloak keycloak;
+    private final String realm;
+
+    KeycloakBroker(Keycloak keycloak, @ConfigProperty(name = "quarkus.keycloak.admin-client.realm") String realm) {
+        this.keycloak = keycloak;
+        this.realm = realm;
+    }
+
+    @Override
+    public void put(String orgId, Provider provider, String clientId, String secret) {
+        try {
+            Optional<IdentityProviderRepresentation> same =
+                    find(orgId).filter(one -> provider.issuer().equals(setting(one, "issuer")));
+            String kept = same.filter(one -> clientId.equals(setting(one, "clientId")))
+                    .map(one -> setting(one, "clientSecret"))
+                    .orElse(null);
+            if (secret == null && kept == null) {
+                throw SsoResource.secretNeeded();
+            }
+            // Keycloak shows the secret masked, and keeps it when it gets the mask back.
+            IdentityProviderRepresentation wanted = describe(orgId, provider, clientId, secret == null ? kept : secret);
+            if (same.isPresent()) {
+                wanted.setInternalId(same.get().getInternalId());
+                providers().get(orgId).update(wanted);
+            } else {
+                remove(orgId);
+                create(wanted);
+            }
+        } catch (WebApplicationException | ProcessingException failed) {
+            throw unavailable(failed.toString());
+        }
+    }
+
+    @Override
+    public void remove(String orgId) {
+        try {
+            find(orgId).ifPresent(_ -> providers().get(orgId).remove());
+        } catch (WebApplicationException | ProcessingException failed) {
+            throw unavailable(failed.toString());
+        }
+    }
+
+    private void create(IdentityProviderRepresentation provider) {
+        try (Response created = providers().create(provider)) {
+            if (created.getStatus() >= 300) {
+                throw unavailable("status " + created.getStatus());
+            }
+        }
+    }
+
+    private Optional<IdentityProviderRepresentation> find(String orgId) {
+        try {
+            return Optional.of(providers().get(orgId).toRepresentation());
+        } catch (WebApplicationException refused) {
+            if (refused.getResponse().getStatus() != 404) {
+                throw refused;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private static String setting(IdentityProviderRepresentation provider, String name) {
+        return provider.getConfig().get(name);
+    }
+
+    private static IdentityProviderRepresentation describe(
+            String orgId, Provider provider, String clientId, String secret) {
+        Map<String, String> config = new HashMap<>();
+        config.put("issuer", provider.issuer());
+        config.put("authorizationUrl", provider.authorizationUrl());
+        config.put("tokenUrl", provider.tokenUrl());
+        config.put("jwksUrl", provider.jwksUrl());
+        config.put("useJwksUrl", "true");
+        config.put("validateSignature", "true");
+        config.put("disableUserInfo", "true");
+        config.put("clientId", clientId);
+        config.put("clientSecret", secret);
+        config.put("clientAuthMethod", provider.basicAuth() ? "client_secret_basic" : "client_secret_post");
+        config.put("pkceEnabled", "true");
+        config.put("pkceMethod", "S256");
+        config.put("defaultScope", "openid email");
+        // Any other mode would let the provider change the person's address.
+        config.put("syncMode", "IMPORT");
+        IdentityProviderRepresentation out = new IdentityProviderRepresentation();
+        out.setAlias(orgId);
+        out.setDisplayName("your organisation");
+        out.setProviderId("oidc");
+        out.setEnabled(true);
+        out.setHideOnLogin(true);
+        out.setTrustEmail(false);
+        out.setFirstBrokerLoginFlowAlias(LINK_FLOW);
+        out.setConfig(config);
+        return out;
+    }
+
+    private IdentityProvidersResource providers() {
+        return keycloak.realm(realm).identityProviders();
+    }
+
+    private static ProblemException unavailable(String reason) {
+        LOG.warnf("Keycloak did not change an identity provider; was `penstock-admin realm apply` run? %s", reason);
+        return ProblemException.of(ErrorCode.UNAVAILABLE, "Single sign-on cannot be changed at the moment.")
+                .header("Retry-After", "5");
+    }
+}
