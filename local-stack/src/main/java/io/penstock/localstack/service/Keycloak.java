@@ -82,6 +82,12 @@ public final class Keycloak implements Service {
             // A home whose Keycloak administrator was changed must still start.
             System.err.println("penstock: the staff login could not be set up and may not work: " + e.getMessage());
         }
+        try {
+            RealmUpgrade.run(stack, new KeycloakInstallation(stack).folder());
+        } catch (StackException e) {
+            System.err.println(
+                    "penstock: the realm was not updated, so single sign-on may not work: " + e.getMessage());
+        }
     }
 
     @Override

@@ -1,0 +1,47 @@
+package io.penstock.localstack.service;
+
+import io.penstock.localstack.Stack;
+import io.penstock.localstack.StackException;
+import io.penstock.localstack.process.Detached;
+import io.penstock.localstack.process.Java;
+import io.penstock.localstack.process.ProcessSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** Runs {@code penstock-admin realm apply}, since Keycloak imports the realm only into an empty database. */
+final class RealmUpgrade {
+    private RealmUpgrade() {}
+
+    /** Runs once for each realm file and database. The marker is beside PostgreSQL's data, so it goes with them. */
+    static void run(Stack stack, Path installation) {
+        Path applied = stack.home().data("postgres").resolve("realm-applied-" + installation.getFileName());
+        if (Files.exists(applied)) {
+            return;
+        }
+        List<String> command = List.of(
+                Java.home().resolve("bin/java").toString(),
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-jar",
+                stack.programs().admin().toString(),
+                "realm",
+                "apply",
+                "--theme-installed",
+                "--url=" + stack.keycloakUrl(),
+                "--public-url=" + stack.consoleUrl());
+        Map<String, String> variables = Map.of(
+                "PENSTOCK_KEYCLOAK_ADMIN_PASSWORD", stack.secrets().keycloakAdmin(),
+                "PENSTOCK_CONSOLE_CLIENT_SECRET", stack.secrets().consoleClient(),
+                "PENSTOCK_CONTROL_PLANE_CLIENT_SECRET", stack.secrets().adminClient());
+        Detached.run(
+                new ProcessSpec(command, installation, variables), stack.home().log("realm"));
+        try {
+            Files.createFile(applied);
+        } catch (IOException e) {
+            throw new StackException(applied + " cannot be written: " + e.getMessage(), e);
+        }
+    }
+}
