@@ -98,7 +98,8 @@ class RowLevelSecurityTest extends ApiTest {
             for (String table : WITH_ORG) {
                 assertThat(count(statement, table, "true")).as(table).isZero();
             }
-            for (String table : List.of("entitlement", "entitlement_feed", "directory_task")) {
+            for (String table :
+                    List.of("entitlement", "entitlement_feed", "directory_task", "rate_bucket", "lasting_key")) {
                 assertThat(count(statement, table, "true")).as(table).isZero();
             }
             assertThat(statement.executeUpdate("update account set name = 'stolen'"))

@@ -5,7 +5,6 @@ import io.penstock.controlplane.webhook.WebhookSignature;
 import jakarta.inject.Singleton;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.MessageDigest;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -18,6 +17,7 @@ class ChannelSecrets {
     static final Duration CODE_LIFE = Duration.ofDays(1);
 
     private static final String KEY_LABEL = "webhook";
+    private static final String CODE_LABEL = "channel-code";
     private static final int CODE_BYTES = 6;
 
     private final Secrets secrets;
@@ -31,23 +31,28 @@ class ChannelSecrets {
     /** Replaces the channel's key, and returns it in the form that the tenant gets once. */
     String newKey(ChannelEntity channel) {
         byte[] key = secrets.random(WebhookSignature.KEY_BYTES);
-        channel.secret = secrets.seal(KEY_LABEL, owner(channel), key);
+        channel.secret = secrets.seal(KEY_LABEL, owner(channel.id), key);
         return WebhookSignature.secret(key);
     }
 
-    /** Empty after the operator has changed {@code penstock.session.secret}. */
+    /** Empty if the session secret that sealed the key is no longer accepted. */
     Optional<byte[]> key(ChannelEntity channel) {
         try {
-            return Optional.of(secrets.unseal(KEY_LABEL, owner(channel), channel.secret));
+            return Optional.of(secrets.unseal(KEY_LABEL, owner(channel.id), channel.secret));
         } catch (GeneralSecurityException otherSecret) {
             return Optional.empty();
         }
     }
 
+    /** See {@link Secrets#resealed}. */
+    Optional<byte[]> resealed(String channelId, byte[] sealed) throws GeneralSecurityException {
+        return secrets.resealed(KEY_LABEL, owner(channelId), sealed);
+    }
+
     /** Replaces the channel's code, and returns it in the form that is mailed. */
     String newCode(ChannelEntity channel) {
         String code = HexFormat.of().withUpperCase().formatHex(secrets.random(CODE_BYTES));
-        channel.codeMac = mac(channel, code);
+        channel.codeMac = secrets.mac(CODE_LABEL, bound(channel, code));
         channel.codeExpiresAt = clock.instant().plus(CODE_LIFE);
         return code.replaceAll("(.{4})(?=.)", "$1-");
     }
@@ -56,14 +61,14 @@ class ChannelSecrets {
         String code = typed.replaceAll("[\\s\\h-]", "").toUpperCase(Locale.ROOT);
         return channel.codeMac != null
                 && clock.instant().isBefore(channel.codeExpiresAt)
-                && MessageDigest.isEqual(channel.codeMac, mac(channel, code));
+                && secrets.verifies(CODE_LABEL, bound(channel, code), channel.codeMac);
     }
 
-    private byte[] mac(ChannelEntity channel, String code) {
-        return secrets.mac("channel-code", channel.id + " " + channel.target + " " + code);
+    private static String bound(ChannelEntity channel, String code) {
+        return channel.id + " " + channel.target + " " + code;
     }
 
-    private static byte[] owner(ChannelEntity channel) {
-        return channel.id.getBytes(StandardCharsets.UTF_8);
+    private static byte[] owner(String channelId) {
+        return channelId.getBytes(StandardCharsets.UTF_8);
     }
 }

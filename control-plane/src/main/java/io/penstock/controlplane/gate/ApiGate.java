@@ -19,8 +19,6 @@ import jakarta.inject.Inject;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import java.lang.reflect.Method;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
@@ -162,8 +160,7 @@ public class ApiGate {
 
     private void requireFormToken(Identities.Session session) {
         String sent = request.header("X-CSRF-Token");
-        byte[] expected = csrf.token(session).getBytes(StandardCharsets.UTF_8);
-        if (sent == null || !MessageDigest.isEqual(expected, sent.getBytes(StandardCharsets.UTF_8))) {
+        if (!csrf.accepts(session, sent)) {
             throw ProblemException.of(
                     ErrorCode.CSRF_FAILED, "Send the `csrf_token` of GET /v1/me in the header X-CSRF-Token.");
         }

@@ -9,6 +9,7 @@ import io.penstock.controlplane.tenancy.Principal;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Background;
 import io.penstock.controlplane.web.Etags;
+import io.penstock.controlplane.web.LastingMacs;
 import io.penstock.controlplane.web.Secrets;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -58,6 +59,9 @@ public class PasswordResets {
     Secrets secrets;
 
     @Inject
+    LastingMacs macs;
+
+    @Inject
     Audit audit;
 
     @Inject
@@ -75,7 +79,7 @@ public class PasswordResets {
 
     private void send(UserDirectory.DirectoryUser user) {
         String email = user.email().toLowerCase(Locale.ROOT);
-        String mac = HexFormat.of().formatHex(secrets.mac("password-reset", email));
+        String mac = HexFormat.of().formatHex(macs.mac(LastingMacs.Purpose.PASSWORD_RESET, email));
         String token = secrets.token(32);
         boolean goes = tenancy.holding(mac, () -> note(mac, hash(token), user.id()));
         if (goes) {

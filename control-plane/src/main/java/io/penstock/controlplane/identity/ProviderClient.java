@@ -12,6 +12,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /** Posts forms to the identity provider's OpenID Connect endpoints as the console's client. Thread-safe. */
@@ -21,23 +22,29 @@ class ProviderClient {
 
     private final HttpClient http;
     private final String serverUrl;
-    private final String credentials;
+    private final ClientSecret secret;
 
     ProviderClient(
             OutgoingTls tls,
             @ConfigProperty(name = "quarkus.oidc.auth-server-url") String serverUrl,
             @ConfigProperty(name = "quarkus.oidc.client-id") String clientId,
-            @ConfigProperty(name = "quarkus.oidc.credentials.secret") String clientSecret) {
+            @ConfigProperty(name = "quarkus.oidc.credentials.secret") String clientSecret,
+            @ConfigProperty(name = "penstock.keycloak.console-secret-alternate") Optional<String> alternate) {
         this.http = HttpClient.newBuilder()
                 .connectTimeout(CONNECT_TIMEOUT)
                 .sslContext(tls.sslContext())
                 .build();
         this.serverUrl = serverUrl;
-        this.credentials = "client_id=" + encode(clientId) + "&client_secret=" + encode(clientSecret);
+        this.secret = new ClientSecret(http, serverUrl, clientId, clientSecret, alternate);
+    }
+
+    ClientSecret secret() {
+        return secret;
     }
 
     HttpResponse<String> post(String endpoint, Map<String, String> fields, Duration timeout) throws IOException {
-        StringBuilder form = new StringBuilder(credentials);
+        StringBuilder form = new StringBuilder(
+                "client_id=" + encode(secret.clientId()) + "&client_secret=" + encode(secret.accepted()));
         fields.forEach(
                 (name, value) -> form.append('&').append(name).append('=').append(encode(value)));
         HttpRequest request = HttpRequest.newBuilder(URI.create(serverUrl + "/protocol/openid-connect/" + endpoint))

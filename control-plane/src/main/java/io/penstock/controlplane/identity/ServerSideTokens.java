@@ -41,15 +41,18 @@ public class ServerSideTokens implements TokenStateManager {
     public Uni<String> createTokenState(
             RoutingContext routing,
             OidcTenantConfig config,
-            AuthorizationCodeTokens tokens,
+            AuthorizationCodeTokens encrypted,
             OidcRequestContext<String> context) {
+        // Quarkus encrypts under the client's secret. The record has its own seal, and must outlast a change of that
+        // secret.
+        AuthorizationCodeTokens tokens = OidcUtils.decryptTokens(routing, config, encrypted);
         Sessions.Tokens kept = new Sessions.Tokens(
                 tokens.getIdToken(),
                 tokens.getAccessToken(),
                 tokens.getRefreshToken(),
                 tokens.getAccessTokenExpiresIn(),
                 tokens.getAccessTokenScope(),
-                false);
+                true);
         if (!renewed(routing)) {
             return context.runBlocking(() -> sessions.open(kept));
         }

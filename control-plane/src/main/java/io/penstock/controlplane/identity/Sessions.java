@@ -46,7 +46,7 @@ public class Sessions {
     @ConfigProperty(name = "penstock.session.absolute", defaultValue = "24h")
     Duration absolute;
 
-    /** What the identity provider gave for a session. `plain` tokens lack the encryption that Quarkus adds in the code flow. */
+    /** What the identity provider gave for a session. Only records of earlier releases are not `plain`: they have Quarkus' encryption too. */
     public record Tokens(
             String idToken, String accessToken, String refreshToken, Long expiresIn, String scope, boolean plain) {}
 

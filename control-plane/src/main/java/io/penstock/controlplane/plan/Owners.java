@@ -7,7 +7,7 @@ import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Principal;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
-import io.penstock.controlplane.web.Secrets;
+import io.penstock.controlplane.web.LastingMacs;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import java.util.HexFormat;
@@ -24,20 +24,20 @@ public class Owners {
     private final EntityManager database;
     private final Tenancy tenancy;
     private final Billing billing;
-    private final Secrets secrets;
+    private final LastingMacs macs;
     private final long mostPerMailbox;
 
     Owners(
             EntityManager database,
             Tenancy tenancy,
             Billing billing,
-            Secrets secrets,
+            LastingMacs macs,
             @ConfigProperty(name = "penstock.signup.organizations-per-address", defaultValue = "5") int most,
             @ConfigProperty(name = "penstock.rate-limit.factor", defaultValue = "1") double factor) {
         this.database = database;
         this.tenancy = tenancy;
         this.billing = billing;
-        this.secrets = secrets;
+        this.macs = macs;
         this.mostPerMailbox = (long) Math.ceil(most * factor);
     }
 
@@ -112,6 +112,6 @@ public class Owners {
     }
 
     private String mailbox(String email) {
-        return HexFormat.of().formatHex(secrets.mac("mailbox", Mailboxes.canonical(email)));
+        return HexFormat.of().formatHex(macs.mac(LastingMacs.Purpose.MAILBOX, Mailboxes.canonical(email)));
     }
 }

@@ -7,6 +7,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -21,15 +22,21 @@ import javax.crypto.spec.SecretKeySpec;
 public final class Cursors {
     private static final int MAC_BYTES = 16;
 
-    private final SecretKeySpec key;
+    private final List<SecretKeySpec> keys;
 
     public Cursors(byte[] key) {
-        this.key = new SecretKeySpec(key, "HmacSHA256");
+        this(List.of(key));
+    }
+
+    /** The first key seals, and each key opens. */
+    Cursors(List<byte[]> keys) {
+        this.keys =
+                keys.stream().map(key -> new SecretKeySpec(key, "HmacSHA256")).toList();
     }
 
     public String seal(String list, String position) {
         byte[] text = position.getBytes(StandardCharsets.UTF_8);
-        byte[] out = Arrays.copyOf(mac(list, position), MAC_BYTES + text.length);
+        byte[] out = Arrays.copyOf(mac(keys.getFirst(), list, position), MAC_BYTES + text.length);
         System.arraycopy(text, 0, out, MAC_BYTES, text.length);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(out);
     }
@@ -45,13 +52,14 @@ public final class Cursors {
             throw refused();
         }
         String position = new String(bytes, MAC_BYTES, bytes.length - MAC_BYTES, StandardCharsets.UTF_8);
-        if (!MessageDigest.isEqual(mac(list, position), Arrays.copyOf(bytes, MAC_BYTES))) {
+        byte[] given = Arrays.copyOf(bytes, MAC_BYTES);
+        if (keys.stream().noneMatch(key -> MessageDigest.isEqual(mac(key, list, position), given))) {
             throw refused();
         }
         return position;
     }
 
-    private byte[] mac(String list, String position) {
+    private static byte[] mac(SecretKeySpec key, String list, String position) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(key);

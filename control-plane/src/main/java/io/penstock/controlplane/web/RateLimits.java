@@ -7,12 +7,18 @@ import io.vertx.ext.web.RoutingContext;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
-/** Token buckets per person or API token and kind of call, and per address for calls without a session. Thread-safe. */
+/**
+ * Token buckets per person or API token and kind of call, and per address for calls without a session. A call touches only memory;
+ * {@link SharedRates} brings in what other processes have used. Thread-safe.
+ */
 @Singleton
 public class RateLimits {
     /** Buckets kept; beyond it the full ones, which hold no memory of anything, are dropped. */
@@ -20,7 +26,7 @@ public class RateLimits {
 
     private final Clock clock;
     private final double factor;
-    private final Map<String, Bucket> buckets = new ConcurrentHashMap<>();
+    private final Map<Key, Bucket> buckets = new ConcurrentHashMap<>();
 
     /** `factor` multiplies every rate and burst; 1 by default, more for load tests. */
     @Inject
@@ -56,6 +62,11 @@ public class RateLimits {
             this.burst = burst;
         }
 
+        /** How long an empty bucket takes to fill. */
+        double fillSeconds() {
+            return burst / perSecond;
+        }
+
         public static Kind of(String method, String path) {
             if ("GET".equals(method) || "HEAD".equals(method)) {
                 return BROWSING.matcher(path).find() ? BROWSE : READ;
@@ -68,30 +79,50 @@ public class RateLimits {
         }
     }
 
-    private static final class Bucket {
-        private double tokens;
-        private long millis;
+    record Key(String caller, Kind kind) {}
 
-        Bucket(double tokens, long millis) {
-            this.tokens = tokens;
-            this.millis = millis;
+    /** Tokens taken from a bucket since {@code sinceMillis}, as the time that their refill takes. */
+    record Use(Key key, long sinceMillis, double seconds) {}
+
+    /** Changed only inside the map's {@code compute} methods. */
+    private final class Bucket {
+        private final double burst;
+        private final double perSecond;
+
+        /** Below zero when several processes together have admitted too many calls. */
+        private double tokens;
+
+        private long millis;
+        private long unshared;
+        private long unsharedSince;
+
+        Bucket(Kind kind, long now) {
+            this.burst = kind.burst * factor;
+            this.perSecond = kind.perSecond * factor;
+            this.tokens = burst;
+            this.millis = now;
+        }
+
+        void refill(long now) {
+            tokens = Math.min(burst, tokens + Math.max(0, now - millis) * perSecond / 1000);
+            millis = now;
         }
     }
 
     public void principal(Principal who, Kind kind, RoutingContext routing) {
-        double left = take(who.meter() + "|" + kind, kind);
+        double left = take(who.meter(), kind);
         routing.response()
                 .putHeader(
                         "RateLimit-Policy",
                         "\"" + name(kind) + "\";q=" + (long) (kind.burst * factor) + ";w="
-                                + Math.max(1, (long) (kind.burst / kind.perSecond)))
+                                + Math.max(1, (long) kind.fillSeconds()))
                 .putHeader("RateLimit", "\"" + name(kind) + "\";r=" + (long) Math.max(0, left));
         refuseBelowZero(left, kind);
     }
 
     public void anonymous(String ip, boolean changes) {
         Kind kind = changes ? Kind.ANONYMOUS : Kind.ANONYMOUS_READ;
-        refuseBelowZero(take(ip + "|" + kind, kind), kind);
+        refuseBelowZero(take(String.valueOf(ip), kind), kind);
     }
 
     private void refuseBelowZero(double left, Kind kind) {
@@ -103,24 +134,57 @@ public class RateLimits {
     }
 
     /** Takes a token and returns how many are left; below zero the call is refused and took nothing. */
-    double take(String key, Kind kind) {
+    double take(String caller, Kind kind) {
         long now = clock.millis();
         if (buckets.size() > MAX_BUCKETS) {
             buckets.values().removeIf(bucket -> now - bucket.millis > 300_000);
         }
         double[] left = new double[1];
-        buckets.compute(key, (k, old) -> {
-            Bucket bucket = old == null ? new Bucket(kind.burst * factor, now) : old;
-            double refill = (now - bucket.millis) * kind.perSecond * factor / 1000;
-            bucket.tokens = Math.min(kind.burst * factor, bucket.tokens + Math.max(0, refill));
-            bucket.millis = now;
+        change(new Key(caller, kind), now, bucket -> {
             left[0] = bucket.tokens - 1;
             if (left[0] >= 0) {
                 bucket.tokens = left[0];
+                if (bucket.unshared == 0) {
+                    bucket.unsharedSince = now;
+                }
+                bucket.unshared++;
             }
-            return bucket;
         });
         return left[0];
+    }
+
+    /** Returns what this process has admitted since the last call, and drops the buckets that are full. */
+    List<Use> drain() {
+        long now = clock.millis();
+        List<Use> uses = new ArrayList<>();
+        for (Key key : buckets.keySet()) {
+            buckets.computeIfPresent(key, (_, bucket) -> {
+                if (bucket.unshared > 0) {
+                    uses.add(new Use(key, bucket.unsharedSince, bucket.unshared / bucket.perSecond));
+                    bucket.unshared = 0;
+                }
+                bucket.refill(now);
+                return bucket.tokens < bucket.burst ? bucket : null;
+            });
+        }
+        return uses;
+    }
+
+    /** Lowers a bucket to the shared one, which is full in {@code seconds}. It never adds tokens. */
+    void lower(Key key, double seconds) {
+        change(key, clock.millis(), bucket -> {
+            double shared = bucket.burst - seconds * bucket.perSecond;
+            bucket.tokens = Math.min(bucket.tokens, shared - bucket.unshared);
+        });
+    }
+
+    private void change(Key key, long now, Consumer<Bucket> change) {
+        buckets.compute(key, (_, old) -> {
+            Bucket bucket = old == null ? new Bucket(key.kind(), now) : old;
+            bucket.refill(now);
+            change.accept(bucket);
+            return bucket;
+        });
     }
 
     private static String name(Kind kind) {

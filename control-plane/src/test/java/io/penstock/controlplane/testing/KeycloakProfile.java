@@ -7,6 +7,9 @@ import java.util.Set;
 
 /** Real PostgreSQL and real Keycloak; account-service and broker in memory. */
 public class KeycloakProfile extends QuickProfile {
+    public static final String CONSOLE_ALTERNATE = "the-next-console-secret";
+    public static final String ADMIN_ALTERNATE = "the-next-admin-secret";
+
     @Override
     public Map<String, String> getConfigOverrides() {
         Map<String, String> config = new HashMap<>(super.getConfigOverrides());
@@ -15,6 +18,8 @@ public class KeycloakProfile extends QuickProfile {
         config.put("io.penstock.controlplane.identity.KeycloakDirectory/Timeout/value", "60000");
         // Longer than tokens live: each call renews them, as one does every five minutes.
         config.put("quarkus.oidc.token.refresh-token-time-skew", "10M");
+        config.put("penstock.keycloak.console-secret-alternate", CONSOLE_ALTERNATE);
+        config.put("penstock.keycloak.admin-secret-alternate", ADMIN_ALTERNATE);
         config.remove("quarkus.http.test-port");
         config.remove("penstock.public-url");
         return config;

@@ -24,6 +24,9 @@ import java.util.zip.ZipInputStream;
  * property `penstock.test.keycloak` (a URL) one that runs already is taken, made for the public port 18080.
  */
 public final class KeycloakResource implements QuarkusTestResourceLifecycleManager {
+    /** Name and password of the master realm's administrator. */
+    public static final String ADMIN = "test-admin";
+
     private static final String CONSOLE_SECRET = "consolesecretconsolesecret";
     private static final String CONTROL_PLANE_SECRET = "cpsecretcpsecretcpsecret";
     private static final Duration PATIENCE = Duration.ofMinutes(5);
@@ -103,6 +106,8 @@ public final class KeycloakResource implements QuarkusTestResourceLifecycleManag
                         System.getProperty("java.home"),
                         "JAVA_OPTS",
                         "-Xms64m -Xmx384m -XX:+UseSerialGC -XX:MaxMetaspaceSize=256m -XX:TieredStopAtLevel=1"));
+        builder.environment().put("KC_BOOTSTRAP_ADMIN_USERNAME", ADMIN);
+        builder.environment().put("KC_BOOTSTRAP_ADMIN_PASSWORD", ADMIN);
         return builder.start();
     }
 

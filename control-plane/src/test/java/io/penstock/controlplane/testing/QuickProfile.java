@@ -11,6 +11,9 @@ public class QuickProfile implements QuarkusTestProfile {
     /** 32 bytes of zero: good for tests only. */
     public static final String SECRET = "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=";
 
+    /** The application runs as in the middle of a rotation. */
+    public static final String ALTERNATE = "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQE=";
+
     @Override
     public Map<String, String> getConfigOverrides() {
         Map<String, String> config = new HashMap<>(Map.of(
@@ -34,6 +37,7 @@ public class QuickProfile implements QuarkusTestProfile {
                 "1",
                 "penstock.person-purge.every",
                 "1s"));
+        config.put("penstock.session.secret-alternate", ALTERNATE);
         // Tests run the rounds of the two feeds themselves.
         config.put("penstock.billing.feed-every", "off");
         config.put("penstock.alerts.webhook-allow", TestingReceiver.ALLOWED);

@@ -44,6 +44,36 @@ class RateLimitsTest {
     }
 
     @Test
+    void eachAdmittedCallIsReportedOnce() {
+        clock.millis = 7;
+        for (int i = 0; i < 25; i++) {
+            limits.take("me", RateLimits.Kind.SECRET);
+        }
+        assertThat(limits.drain())
+                .containsExactly(new RateLimits.Use(new RateLimits.Key("me", RateLimits.Kind.SECRET), 7, 10));
+        assertThat(limits.drain()).isEmpty();
+    }
+
+    @Test
+    void sharedBucketLowersTheOwnOneAndNeverRaisesIt() {
+        RateLimits.Key key = new RateLimits.Key("me", RateLimits.Kind.SECRET);
+        limits.take("me", key.kind());
+        limits.lower(key, 5);
+        assertThat(limits.take("me", key.kind())).as("20 - 10 shared - 2 own").isEqualTo(8);
+        limits.lower(key, 0);
+        assertThat(limits.take("me", key.kind())).isEqualTo(7);
+    }
+
+    @Test
+    void callsAboveTheSharedLimitArePaidBack() {
+        limits.lower(new RateLimits.Key("me", RateLimits.Kind.SECRET), 20);
+        clock.millis += 10_000;
+        assertThat(limits.take("me", RateLimits.Kind.SECRET)).isNegative();
+        clock.millis += 500;
+        assertThat(limits.take("me", RateLimits.Kind.SECRET)).isZero();
+    }
+
+    @Test
     void kindsOfCallsAreTold() {
         assertThat(RateLimits.Kind.of("POST", "/v1/accounts/a/credentials")).isEqualTo(RateLimits.Kind.SECRET);
         assertThat(RateLimits.Kind.of("GET", "/v1/accounts/a/streams/S/messages"))
