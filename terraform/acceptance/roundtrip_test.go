@@ -287,7 +287,7 @@ func (f *folder) copied() []copied {
 		out = append(out, copied{name, answer.Body})
 	}
 	for _, k := range catalog.All() {
-		// The console offers no copy of what belongs to billing.
+		// The console offers no copy of what belongs to billing or sign-in.
 		if !seen[k.Name] && k.Name != "organization" && !k.Single && k != catalog.Budget {
 			f.t.Errorf("nothing of the kind %s is copied", k.Name)
 		}

@@ -29,8 +29,8 @@ var BillingProfile = &engine.Kind{
 	Single:       true,
 	Identity:     []string{"organization"},
 	CreateSchema: "BillingProfilePut", PatchSchema: "BillingProfilePut", ObjectSchema: "BillingProfile",
-	Create: createProfile,
-	Change: changeProfile,
+	Create: createSingle,
+	Change: changeSingle,
 	Remove: func(context.Context, *engine.Env, kind.Values, string) error { return nil },
 	Attrs: []kind.Attr{
 		id("that of the organisation"),
@@ -52,8 +52,8 @@ var BillingProfile = &engine.Kind{
 	},
 }
 
-// createProfile keeps the fields that the configuration does not set, which a plain PUT would empty.
-func createProfile(ctx context.Context, env *engine.Env, k *engine.Kind, plan kind.Values, body api.Object) (*api.Answer, error) {
+// createSingle keeps the fields that the configuration does not set, which a plain PUT would empty.
+func createSingle(ctx context.Context, env *engine.Env, k *engine.Kind, plan kind.Values, body api.Object) (*api.Answer, error) {
 	present, err := k.Load(ctx, env, plan)
 	if err != nil {
 		return nil, err
@@ -66,7 +66,7 @@ func createProfile(ctx context.Context, env *engine.Env, k *engine.Kind, plan ki
 	return putWhole(ctx, env, k, plan, whole, "")
 }
 
-func changeProfile(ctx context.Context, env *engine.Env, k *engine.Kind, _, plan kind.Values, _ api.Object, etag string) (*api.Answer, error) {
+func changeSingle(ctx context.Context, env *engine.Env, k *engine.Kind, _, plan kind.Values, _ api.Object, etag string) (*api.Answer, error) {
 	whole, err := kind.Body(k.Attrs, plan)
 	if err != nil {
 		return nil, err
@@ -74,7 +74,7 @@ func changeProfile(ctx context.Context, env *engine.Env, k *engine.Kind, _, plan
 	return putWhole(ctx, env, k, plan, whole, etag)
 }
 
-// putWhole replaces an object of billing, whose API has no merge patches.
+// putWhole replaces an object whose API has no merge patches.
 func putWhole(ctx context.Context, env *engine.Env, k *engine.Kind, values kind.Values, body api.Object, etag string) (*api.Answer, error) {
 	path, err := engine.Expand(k.Item, values)
 	if err != nil {
@@ -84,7 +84,7 @@ func putWhole(ctx context.Context, env *engine.Env, k *engine.Kind, values kind.
 	return env.Client.Do(ctx, api.Call{Method: http.MethodPut, Path: path, Body: body, IfMatch: etag})
 }
 
-// owner is the organisation of an object of billing. It stands in the path only, so no answer has it.
+// owner is the organisation of an object of billing or sign-in. It stands in the path only, so no answer has it.
 func owner() kind.Attr {
 	a := organization()
 	a.CreateOnly = true

@@ -106,8 +106,10 @@ func TestEveryAddressIsAnOperation(t *testing.T) {
 			checks["PUT"], checks["DELETE"] = item, item
 		case "credential":
 			checks["POST"] = collection
-		case "subscription", "billing_profile":
+		case "subscription", "billing_profile", "sign_in_policy":
 			checks["PUT"] = item
+		case "sso":
+			checks["PUT"], checks["DELETE"] = item, item
 		case "budget":
 			checks["POST"], checks["PUT"], checks["DELETE"] = collection, item, item
 		default:

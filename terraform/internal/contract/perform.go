@@ -30,6 +30,9 @@ func (s *Server) perform(x *exchange) (int, map[string]any) {
 	if status, body, ok := s.billing(x); ok {
 		return status, body
 	}
+	if status, body, ok := s.signIn(x); ok {
+		return status, body
+	}
 	if status, body, ok := s.channelSecret(x); ok {
 		return status, body
 	}

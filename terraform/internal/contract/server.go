@@ -128,6 +128,7 @@ func (s *Server) seed() {
 	body["id"], body["name"], body["etag"] = OrganizationID, "acme", `"v1"`
 	s.put("/v1/orgs/"+OrganizationID, &record{collection: "/v1/orgs", schema: "Organization", body: body, version: 1})
 	s.seedBilling()
+	s.seedSignIn()
 }
 
 // Inject adds a fault.

@@ -41,6 +41,7 @@ var expected = map[string]string{
 	"role_assignment.organization": "error", "role_assignment.principal": "replace", "role_assignment.email": "replace", "role_assignment.role": "replace",
 	"role_assignment.project":      "replace",
 	"billing_profile.organization": "error", "subscription.organization": "error", "budget.organization": "error",
+	"sso.organization": "error", "sign_in_policy.organization": "error",
 	"notification_channel.organization": "error", "notification_channel.type": "error", "alert_rule.account": "replace",
 }
 

@@ -1,0 +1,2 @@
+#!/bin/sh
+terraform import penstock_sign_in_policy.example 'acme'

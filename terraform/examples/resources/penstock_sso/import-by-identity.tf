@@ -1,0 +1,6 @@
+import {
+  to = penstock_sso.example
+  identity = {
+    organization = "org_01J9ZQ4T7YJ3M5X8R2B6C0D1EF"
+  }
+}

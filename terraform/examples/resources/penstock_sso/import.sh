@@ -1,0 +1,2 @@
+#!/bin/sh
+terraform import penstock_sso.example 'acme'
