@@ -112,7 +112,7 @@ test('an organisation signs in through its own provider, and requires it', async
     expect(await statusOf(first, `/orgs/${other.id}`)).toBe(404);
 
     await first.goto(`${addresses().console}/orgs/${org}/sign-in`);
-    await first.getByText('Require single sign-on', { exact: true }).click();
+    await first.getByRole('switch', { name: 'Require single sign-on' }).check();
     await first.getByRole('button', { name: 'Save requirements' }).click();
     await expect.poll(() => statusOf(page, `/accounts/${owner.account}`)).toBe(403);
     expect(await statusOf(page, `/orgs/${other.id}`)).toBe(200);

@@ -214,6 +214,13 @@ complaint() {
   grep -E -m1 -A45 '^\[ERROR\]|^ +1\) |^ *(--- )?FAIL' <<<"$said" >&2 || tail -n 45 <<<"$said" >&2
 }
 
+# The failed tests of a suite and their first errors, in a few lines. $1: its name.
+failed_tests() {
+  sed $'s/\e\\[[0-9;]*m//g' "$LOGS/$1" |
+    grep -E -m8 '^\[ERROR\]   [A-Z]|^ +[0-9]+\) |^ +(Error:|Expected|Received|Locator:|> +[0-9]+ \|)|^ *(--- )?FAIL' |
+    cut -c1-200 | sed "s/^ */$1: /" >&2 || true
+}
+
 # Installs what the suites need before any of them starts: two package managers must not run side by side.
 install_for() {
   local suite
@@ -282,6 +289,7 @@ run_suites() {
   for suite in "$@"; do run_suite "$suite"; done
   # Once more at the end, where it is looked for, and which may be all that is kept of a long output.
   for suite in $FAILED; do complaint "$suite"; done
+  for suite in $FAILED; do failed_tests "$suite"; done
   say "Seconds:${TOOK%,}"
   [ -z "$FAILED" ] || die "failed:$FAILED"
   check_skips "$LOGS/started"

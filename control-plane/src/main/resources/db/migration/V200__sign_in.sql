@@ -9,8 +9,8 @@ alter table organization
 
 create table second_factor (
   user_id        text not null primary key references app_user (id),
-  -- Sealed under penstock.session.secret.
-  secret         bytea not null,
+  -- The app's secret is a MAC of this random text, so the database alone does not give it away.
+  salt           text not null,
   confirmed      boolean not null,
   -- The time step of the last accepted code. Codes up to it are refused.
   last_step      bigint not null,

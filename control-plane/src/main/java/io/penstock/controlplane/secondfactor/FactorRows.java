@@ -15,8 +15,7 @@ class FactorRows {
 
     private final EntityManager database;
 
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    record Factor(byte[] sealedSecret, boolean confirmed, long lastStep, List<String> recoveryHashes) {}
+    record Factor(String salt, boolean confirmed, long lastStep, List<String> recoveryHashes) {}
 
     record Failures(int count, Instant lockedUntil) {}
 
@@ -27,9 +26,9 @@ class FactorRows {
     /** Locks the row, so that a person's tries are counted one at a time. */
     Optional<Factor> lock(String user) {
         return one(
-                        "select secret, confirmed, last_step, recovery_codes from second_factor where user_id = ?1 for update",
+                        "select salt, confirmed, last_step, recovery_codes from second_factor where user_id = ?1 for update",
                         user)
-                .map(row -> new Factor((byte[]) row[0], (Boolean) row[1], (Long) row[2], split((String) row[3])));
+                .map(row -> new Factor((String) row[0], (Boolean) row[1], (Long) row[2], split((String) row[3])));
     }
 
     /** Whether the session gave a code; empty if the person has no confirmed app. */
@@ -50,12 +49,12 @@ class FactorRows {
     }
 
     /** Changes nothing and returns false if the person has a confirmed app. */
-    boolean start(String user, byte[] sealedSecret) {
+    boolean start(String user, String salt) {
         return query(
                                 "insert into second_factor values (?1, ?2, false, 0, '') on conflict (user_id)"
-                                        + " do update set secret = excluded.secret where not second_factor.confirmed",
+                                        + " do update set salt = excluded.salt where not second_factor.confirmed",
                                 user,
-                                sealedSecret)
+                                salt)
                         .executeUpdate()
                 > 0;
     }

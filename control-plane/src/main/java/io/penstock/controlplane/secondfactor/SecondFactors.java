@@ -1,5 +1,7 @@
 package io.penstock.controlplane.secondfactor;
 
+import io.penstock.controlplane.web.LastingMacs;
+import java.util.Arrays;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Principal;
@@ -7,8 +9,6 @@ import io.penstock.controlplane.tenancy.SignIn;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Secrets;
 import jakarta.inject.Singleton;
-import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,18 +20,14 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
-import org.jboss.logging.Logger;
 
 /** Sets up, checks and removes a person's second factor. {@code sid} is Keycloak's id of the session. */
 @Singleton
 public class SecondFactors {
-    static final String SEAL = "second-factor";
-
-    private static final Logger LOG = Logger.getLogger(SecondFactors.class);
-
     private final Tenancy tenancy;
     private final FactorRows rows;
     private final Secrets secrets;
+    private final LastingMacs macs;
     private final Clock clock;
     private final Duration sessionLife;
 
@@ -42,11 +38,13 @@ public class SecondFactors {
             Tenancy tenancy,
             FactorRows rows,
             Secrets secrets,
+            LastingMacs macs,
             Clock clock,
             @ConfigProperty(name = "penstock.session.absolute", defaultValue = "24h") Duration sessionLife) {
         this.tenancy = tenancy;
         this.rows = rows;
         this.secrets = secrets;
+        this.macs = macs;
         this.clock = clock;
         this.sessionLife = sessionLife;
     }
@@ -62,9 +60,9 @@ public class SecondFactors {
     }
 
     public Secret start(Principal who) {
-        byte[] secret = secrets.random(Codes.SECRET_BYTES);
-        byte[] sealed = secrets.seal(SEAL, owner(who), secret);
-        if (!tenancy.asUser(who, () -> rows.start(who.userId(), sealed))) {
+        String salt = secrets.token(Codes.SECRET_BYTES);
+        byte[] secret = secret(who, salt);
+        if (!tenancy.asUser(who, () -> rows.start(who.userId(), salt))) {
             throw ProblemException.of(ErrorCode.ALREADY_EXISTS, "An app is set up. Turn it off to set up another.");
         }
         return new Secret(Codes.text(secret), Codes.uri(secret, who.email()));
@@ -149,22 +147,13 @@ public class SecondFactors {
     private Optional<FactorRows.Factor> use(Principal who, FactorRows.Factor factor, String code, Instant now) {
         List<String> left = new ArrayList<>(factor.recoveryHashes());
         OptionalLong step =
-                left.remove(Codes.hash(code)) ? OptionalLong.of(factor.lastStep()) : appStep(who, factor, code, now);
+                left.remove(Codes.hash(code)) ? OptionalLong.of(factor.lastStep()) : Codes.step(secret(who, factor.salt()), code, now, factor.lastStep());
         return step.isPresent()
-                ? Optional.of(new FactorRows.Factor(factor.sealedSecret(), true, step.getAsLong(), left))
+                ? Optional.of(new FactorRows.Factor(factor.salt(), true, step.getAsLong(), left))
                 : Optional.empty();
     }
 
-    private OptionalLong appStep(Principal who, FactorRows.Factor factor, String code, Instant now) {
-        try {
-            return Codes.step(secrets.unseal(SEAL, owner(who), factor.sealedSecret()), code, now, factor.lastStep());
-        } catch (GeneralSecurityException otherKey) {
-            LOG.warnf("the app's secret of %s cannot be opened; was penstock.session.secret changed?", who.userId());
-            return OptionalLong.empty();
-        }
-    }
-
-    private static byte[] owner(Principal who) {
-        return who.userId().getBytes(StandardCharsets.UTF_8);
+    private byte[] secret(Principal who, String salt) {
+        return Arrays.copyOf(macs.mac(LastingMacs.Purpose.SECOND_FACTOR, who.userId() + " " + salt), Codes.SECRET_BYTES);
     }
 }

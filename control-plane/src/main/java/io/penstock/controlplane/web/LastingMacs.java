@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
 /**
- * MACs that stay the same when the session secret is rotated. They stand for addresses in rows that hold no address, so nobody could
- * compute them again. Each key is derived from the first secret and stored sealed; a start seals it under the present secret.
+ * MACs that stay the same when the session secret is rotated. They stand for addresses in rows that hold no address, and are the secrets of
+ * authenticator apps, so nobody could replace them. Each key is derived from the first secret and stored sealed; a start seals it under the present secret.
  */
 @Startup
 @Singleton
@@ -30,6 +30,7 @@ public final class LastingMacs {
     public enum Purpose {
         MAILBOX("mailbox"),
         PASSWORD_RESET("password-reset"),
+        SECOND_FACTOR("second-factor"),
         SIGNUP_COUNT("signup-count");
 
         private final String label;
@@ -69,7 +70,7 @@ public final class LastingMacs {
         }
         if (!rows.isEmpty()) {
             LOG.warnf(
-                    "%s does not open the stored key '%s', so its counts start again. To keep them, set %s to the former secret",
+                    "%s does not open the stored key '%s', so what depends on it is lost. To keep it, set %s to the former secret",
                     Secrets.SECRET, label, Secrets.ALTERNATE);
         }
         byte[] key = secrets.key(label);
