@@ -60,14 +60,19 @@ async function look(page: Page, name: string): Promise<void> {
     for (const colorScheme of ['dark', 'light'] as const) {
       await page.setViewportSize({ width, height: 900 });
       await page.emulateMedia({ colorScheme });
-      await page.screenshot({ path: join(folder, `${name}-${String(width)}-${colorScheme}.png`), animations: 'disabled' });
+      await page.screenshot({
+        path: join(folder, `${name}-${String(width)}-${colorScheme}.png`),
+        animations: 'disabled',
+      });
     }
   }
 }
 
 /** What an authenticator app shows, by RFC 6238. */
 function appCode(secret: string): string {
-  const bits = secret.replace(/\s/g, '').replace(/./g, (letter) => 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567'.indexOf(letter).toString(2).padStart(5, '0'));
+  const bits = secret
+    .replace(/\s/g, '')
+    .replace(/./g, (letter) => 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567'.indexOf(letter).toString(2).padStart(5, '0'));
   const key = Buffer.from((bits.match(/.{8}/g) ?? []).map((byte) => parseInt(byte, 2)));
   const step = Buffer.alloc(8);
   step.writeBigUInt64BE(BigInt(Math.floor(Date.now() / 30_000)));
@@ -75,11 +80,11 @@ function appCode(secret: string): string {
   return String((mac.readUInt32BE(mac.readUInt8(19) & 15) & 0x7fffffff) % 1_000_000).padStart(6, '0');
 }
 
-test('an organisation signs in through its own provider, and requires it', async ({ browser, request }) => {
+test('an organisation signs in through its own provider, and requires it', async ({ browser }) => {
   const { page, who } = owner;
   const other = await owner.call<{ id: string }>('POST', '/orgs', { name: 'Another' });
   const sso = await owner.call<{ redirect_uri: string }>('GET', `/orgs/${org}/sso`);
-  const company = await companyProvider(request, sso.redirect_uri, { member: 'member@company.example', impostor: who.email });
+  const company = await companyProvider(sso.redirect_uri, { member: 'member@company.example', impostor: who.email });
   provider = company;
 
   await page.goto(`${addresses().console}/orgs/${org}/sign-in`);
@@ -152,5 +157,7 @@ test('an owner sets up a second factor, requires it, and gets in with a recovery
   await next.getByRole('button', { name: 'Verify' }).click();
   await next.getByRole('button', { name: 'Remove provider' }).click();
   await next.getByRole('dialog').getByRole('button', { name: 'Remove provider' }).click();
-  await expect.poll(async () => (await owner.call<{ configured: boolean }>('GET', `/orgs/${org}/sso`)).configured).toBe(false);
+  await expect
+    .poll(async () => (await owner.call<{ configured: boolean }>('GET', `/orgs/${org}/sso`)).configured)
+    .toBe(false);
 });
