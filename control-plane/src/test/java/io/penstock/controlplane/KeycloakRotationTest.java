@@ -44,7 +44,7 @@ class KeycloakRotationTest extends ApiTest {
 
     private final URI origin = URI.create(config("penstock.public-url"));
     private final Secrets present = new Secrets(QuickProfile.SECRET);
-    private final ObjectMapper json = new ObjectMapper();
+    private final ObjectMapper json = bean(ObjectMapper.class);
 
     @Test
     void clientSecretsChangeWithoutARestart() {
