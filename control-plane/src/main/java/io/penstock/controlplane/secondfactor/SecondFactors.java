@@ -1,18 +1,18 @@
 package io.penstock.controlplane.secondfactor;
 
-import io.penstock.controlplane.web.LastingMacs;
-import java.util.Arrays;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Principal;
 import io.penstock.controlplane.tenancy.SignIn;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.web.LastingMacs;
 import io.penstock.controlplane.web.Secrets;
 import jakarta.inject.Singleton;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -146,14 +146,16 @@ public class SecondFactors {
     /** The factor with this code used up; empty if the code is wrong. */
     private Optional<FactorRows.Factor> use(Principal who, FactorRows.Factor factor, String code, Instant now) {
         List<String> left = new ArrayList<>(factor.recoveryHashes());
-        OptionalLong step =
-                left.remove(Codes.hash(code)) ? OptionalLong.of(factor.lastStep()) : Codes.step(secret(who, factor.salt()), code, now, factor.lastStep());
+        OptionalLong step = left.remove(Codes.hash(code))
+                ? OptionalLong.of(factor.lastStep())
+                : Codes.step(secret(who, factor.salt()), code, now, factor.lastStep());
         return step.isPresent()
                 ? Optional.of(new FactorRows.Factor(factor.salt(), true, step.getAsLong(), left))
                 : Optional.empty();
     }
 
     private byte[] secret(Principal who, String salt) {
-        return Arrays.copyOf(macs.mac(LastingMacs.Purpose.SECOND_FACTOR, who.userId() + " " + salt), Codes.SECRET_BYTES);
+        return Arrays.copyOf(
+                macs.mac(LastingMacs.Purpose.SECOND_FACTOR, who.userId() + " " + salt), Codes.SECRET_BYTES);
     }
 }
