@@ -113,6 +113,9 @@ secrets:
   QUARKUS_OIDC_CREDENTIALS_SECRET: console-client
   QUARKUS_KEYCLOAK_ADMIN_CLIENT_CLIENT_SECRET: control-plane-client
   PENSTOCK_SESSION_SECRET: session
+  PENSTOCK_SESSION_SECRET_ALTERNATE: session-alternate?
+  PENSTOCK_KEYCLOAK_CONSOLE_SECRET_ALTERNATE: console-client-alternate?
+  PENSTOCK_KEYCLOAK_ADMIN_SECRET_ALTERNATE: control-plane-client-alternate?
   PENSTOCK_STATEMENT_SECRET: control-plane-to-account-service
   {{- if .Values.billing.enabled }}
   PENSTOCK_BILLING_SECRET: control-plane-to-billing

@@ -5,12 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Await;
+import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.TestingUserDirectory;
+import io.penstock.controlplane.web.Secrets;
 import io.quarkus.mailer.Mail;
 import io.quarkus.mailer.MockMailbox;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +64,35 @@ class SignupTest extends ApiTest {
         assertThat(api.post("/v1/signup/verify-link", Map.of("token", link.group(1), "password", PASSWORD))
                         .code())
                 .isEqualTo("state_conflict");
+    }
+
+    @Test
+    void codeAndLinkFromBeforeARotationAreAccepted() throws SQLException {
+        Answer byCode = startUnderFormerSecret("by-code");
+        assertThat(verify(byCode, "123456").status()).isEqualTo(200);
+
+        String token = "r".repeat(43);
+        startUnderFormerSecret(token);
+        assertThat(new ApiClient(base)
+                        .post("/v1/signup/verify-link", Map.of("token", token, "password", PASSWORD))
+                        .status())
+                .isEqualTo(200);
+    }
+
+    private Answer startUnderFormerSecret(String token) throws SQLException {
+        String email = address();
+        Answer signup = start(email);
+        mail(email, 1);
+        Secrets former = new Secrets(QuickProfile.ALTERNATE);
+        try (Connection app = PostgresResource.connect(PostgresResource.APP);
+                PreparedStatement update =
+                        app.prepareStatement("update signup set code_hash = ?, link_hash = ? where id = ?")) {
+            update.setBytes(1, former.mac("signup-code", signup.text("signup_id") + "\n123456"));
+            update.setBytes(2, former.mac("signup-link", token));
+            update.setString(3, signup.text("signup_id"));
+            assertThat(update.executeUpdate()).isOne();
+        }
+        return signup;
     }
 
     @Test

@@ -34,7 +34,8 @@ class StandingTest extends PlanTest {
     private static final Pattern WHILE_SUSPENDED = Pattern.compile(
             "(?!deleteRevocation)(delete|revoke|remove|purge).*" + "|createRevocation|declineOffer|dismissOnboarding"
                     + "|cancelSchedule|cancelRedrive|discardDeadLetters|declineStreamOffer"
-                    + "|check(Advisor|ScopeTemplate)|(dismiss|restore)Finding|kickConnection|stopCollectingEdgeStream");
+                    + "|check(Advisor|ScopeTemplate)|(dismiss|restore)Finding|kickConnection|stopCollectingEdgeStream"
+                    + "|put(Sso|SignInPolicy)|(start|confirm|verify)SecondFactor");
 
     private static final Pattern ALSO_WHILE_RESTRICTED = Pattern.compile(
             "(update|rotate).*|(pause|resume|reset|unpin)Consumer|deleteRevocation|redriveDeadLetters|promoteMirror");

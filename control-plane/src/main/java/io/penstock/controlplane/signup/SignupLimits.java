@@ -4,7 +4,7 @@ import io.penstock.controlplane.mail.Mailboxes;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Tenancy;
-import io.penstock.controlplane.web.Secrets;
+import io.penstock.controlplane.web.LastingMacs;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -33,7 +33,7 @@ class SignupLimits {
 
     private final Tenancy tenancy;
     private final EntityManager database;
-    private final Secrets secrets;
+    private final LastingMacs macs;
     private final Clock clock;
     private final long perAddress;
     private final long perNetwork;
@@ -41,14 +41,14 @@ class SignupLimits {
     SignupLimits(
             Tenancy tenancy,
             EntityManager database,
-            Secrets secrets,
+            LastingMacs macs,
             Clock clock,
             @ConfigProperty(name = "penstock.signup.per-address", defaultValue = "5") int perAddress,
             @ConfigProperty(name = "penstock.signup.per-network", defaultValue = "50") int perNetwork,
             @ConfigProperty(name = "penstock.rate-limit.factor", defaultValue = "1") double factor) {
         this.tenancy = tenancy;
         this.database = database;
-        this.secrets = secrets;
+        this.macs = macs;
         this.clock = clock;
         this.perAddress = (long) Math.ceil(perAddress * factor);
         this.perNetwork = (long) Math.ceil(perNetwork * factor);
@@ -61,7 +61,7 @@ class SignupLimits {
     }
 
     private void count(String kind, String value, long most, String whose) {
-        String key = kind + ":" + HexFormat.of().formatHex(secrets.mac("signup-count", value));
+        String key = kind + ":" + HexFormat.of().formatHex(macs.mac(LastingMacs.Purpose.SIGNUP_COUNT, value));
         Instant now = clock.instant();
         tenancy.present(key);
         Object[] row = (Object[]) database.createNativeQuery(

@@ -4,6 +4,7 @@ import io.penstock.controlplane.bootstrap.OrganizationNames;
 import io.quarkus.hibernate.orm.panache.PanacheRepositoryBase;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.LockModeType;
+import java.util.List;
 import java.util.Optional;
 
 /** Sign-ups, found by id, link or address. */
@@ -13,10 +14,16 @@ public class SignupRepository implements PanacheRepositoryBase<SignupEntity, Str
         return findByIdOptional(id, LockModeType.PESSIMISTIC_WRITE);
     }
 
-    Optional<SignupEntity> lockedByLink(byte[] linkHash) {
-        return find("linkHash", linkHash)
-                .withLock(LockModeType.PESSIMISTIC_WRITE)
-                .firstResultOptional();
+    Optional<SignupEntity> lockedByLink(List<byte[]> linkHashes) {
+        for (byte[] hash : linkHashes) {
+            Optional<SignupEntity> found = find("linkHash", hash)
+                    .withLock(LockModeType.PESSIMISTIC_WRITE)
+                    .firstResultOptional();
+            if (found.isPresent()) {
+                return found;
+            }
+        }
+        return Optional.empty();
     }
 
     void supersede(String email, String exceptId) {

@@ -12,7 +12,6 @@ import io.penstock.controlplane.web.Ids;
 import io.penstock.controlplane.web.Secrets;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
-import java.security.MessageDigest;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +26,7 @@ import org.jboss.logging.Logger;
  */
 @ApplicationScoped
 public class Signups {
+    private static final String CODE_LABEL = "signup-code";
     static final Duration CODE_LIFE = Duration.ofMinutes(10);
     static final Duration LINK_LIFE = Duration.ofHours(24);
     static final Duration RESEND_GAP = Duration.ofSeconds(60);
@@ -159,7 +159,7 @@ public class Signups {
     }
 
     private void arm(SignupEntity row, Proof proof) {
-        row.codeHash = codeHash(row.id, proof.code());
+        row.codeHash = secrets.mac(CODE_LABEL, row.id + "\n" + proof.code());
         row.codeExpiresAt = clock.instant().plus(CODE_LIFE);
         row.codeTries = 0;
         row.linkHash = secrets.mac("signup-link", proof.token());
@@ -182,8 +182,8 @@ public class Signups {
             if (ended) {
                 return new Tried(null, 0, true);
             }
-            boolean fits =
-                    row.state() == SignupState.PENDING && MessageDigest.isEqual(row.codeHash, codeHash(row.id, code));
+            boolean fits = row.state() == SignupState.PENDING
+                    && secrets.verifies(CODE_LABEL, row.id + "\n" + code, row.codeHash);
             if (fits) {
                 return new Tried(row, 0, false);
             }
@@ -205,7 +205,7 @@ public class Signups {
     String verifyLink(String token, String password) {
         SignupEntity row = tenancy.anonymous(() -> {
             SignupEntity found =
-                    signups.lockedByLink(secrets.mac("signup-link", token)).orElseThrow(ProblemException::notFound);
+                    signups.lockedByLink(secrets.macs("signup-link", token)).orElseThrow(ProblemException::notFound);
             boolean live =
                     found.state() == SignupState.PENDING && clock.instant().isBefore(found.linkExpiresAt);
             if (!live) {
@@ -277,10 +277,6 @@ public class Signups {
 
     private static Instant codeEnd(SignupEntity row) {
         return row.codeExpiresAt == null ? row.lastSentAt.plus(CODE_LIFE) : row.codeExpiresAt;
-    }
-
-    private byte[] codeHash(String id, String code) {
-        return secrets.mac("signup-code", id + "\n" + code);
     }
 
     static String normalised(String email) {
