@@ -22,7 +22,7 @@ const say = (text: string) => process.stdout.write(`${text}\n`);
 
 const NOBODY = 65534;
 /** All that the archives may expect of a machine. */
-const TOOLS = ['cat', 'dirname', 'env', 'grep', 'printf', 'readlink', 'sed', 'sleep', 'uname', 'xargs'];
+const TOOLS = ['cat', 'dirname', 'env', 'grep', 'printf', 'readlink', 'sed', 'sleep', 'tail', 'uname', 'xargs'];
 
 let work: string;
 let user: { uid: number; gid: number; cwd: string; env: Record<string, string>; encoding: 'utf8' };

@@ -29,8 +29,7 @@ let passed = false;
 const started: ChildProcess[] = [];
 
 function environment(command: Command) {
-  const flags = `-XX:TieredStopAtLevel=1 -Xmx384m ${command.env?.PENSTOCK_JAVA_OPTS ?? ''}`;
-  return { PATH: process.env.PATH, ...command.env, PENSTOCK_JAVA_OPTS: flags };
+  return { PATH: process.env.PATH, ...command.env, PENSTOCK_JAVA_OPTS: '-XX:TieredStopAtLevel=1 -Xmx384m' };
 }
 
 function run(command: Command): string {
@@ -176,7 +175,8 @@ test('systemd accepts the units without a remark and rates each as confined', ()
 test('the sample starts in production mode, serves through its balancer and is backed up', async () => {
   const [a, b] = machines;
   await startDatabase();
-  writeFileSync(join(work, 'haproxy.cfg'), a.sample('haproxy.cfg'));
+  // The balancer shares its network with the nodes here, so it must leave them their addresses.
+  writeFileSync(join(work, 'haproxy.cfg'), a.sample('haproxy.cfg').replaceAll('bind :', 'bind 10.0.0.10:'));
   start('haproxy', { args: ['haproxy', '-db', '-f', join(work, 'haproxy.cfg')] });
   start('account-service-a', a.command('account-service'));
   start('account-service-b', b.command('account-service'));

@@ -9,8 +9,9 @@ name keys of the Secret. A key that ends in ? may be missing: it holds the secon
 values:
   PENSTOCK_PRODUCTION: {{ $.Values.production }}
   PENSTOCK_LOG_JSON: true
-  {{- $certificate := "-Dquarkus.tls.key-store.pem.0.cert=/etc/penstock/tls/tls.crt -Dquarkus.tls.key-store.pem.0.key=/etc/penstock/tls/tls.key" }}
-  PENSTOCK_JAVA_OPTS: {{ printf "%s %s" $certificate (include "penstock.javaOptions" .) | quote }}
+  PENSTOCK_JAVA_OPTS: {{ include "penstock.javaOptions" . | quote }}
+  QUARKUS_TLS_KEY_STORE_PEM_0_CERT: /etc/penstock/tls/tls.crt
+  QUARKUS_TLS_KEY_STORE_PEM_0_KEY: /etc/penstock/tls/tls.key
   QUARKUS_HTTP_HOST: 0.0.0.0
   QUARKUS_HTTP_SSL_PORT: {{ include "penstock.port" . }}
   QUARKUS_HTTP_INSECURE_REQUESTS: disabled
@@ -47,8 +48,6 @@ secrets:
 {{- $transit := .Values.keys.transit -}}
 values:
   QUARKUS_DATASOURCE_USERNAME: account_service
-  # It migrates through its pool, whose 5 s can be too short for a JVM's first TLS connection on a busy Node.
-  QUARKUS_FLYWAY_CONNECT_RETRIES: 5
   PENSTOCK_KEYSTORE_STORE: database
   {{- if eq .Values.keys.wrapping "transit" }}
   PENSTOCK_KEYSTORE_WRAPPING: transit
