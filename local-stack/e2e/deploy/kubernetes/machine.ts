@@ -48,9 +48,9 @@ export async function once(step: string, work: () => unknown): Promise<void> {
 }
 
 /** A random secret that stays the same for this folder. */
-export function secret(name: string): string {
+export function secret(name: string, encoding: BufferEncoding = 'base64'): string {
   const file = inHome('secrets', name);
-  if (!existsSync(file)) writeFileSync(file, randomBytes(32).toString('base64'));
+  if (!existsSync(file)) writeFileSync(file, randomBytes(32).toString(encoding));
   return readFileSync(file, 'utf8');
 }
 

@@ -11,10 +11,15 @@ export const KEYCLOAK_URL = `https://${HOSTS.keycloak}:8443`;
 export const MAIL_URL = 'http://127.0.0.1:8025';
 const SMALL_JVM = ['-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
 
-/** The keys of the Secret that docs/operations/kubernetes.md tells the operator to make. */
-function documentedKeys(): string[] {
+/** The entries of the Secret, each in the encoding that docs/operations/kubernetes.md tells the operator to use. */
+function documentedSecrets(): Record<string, string> {
   const page = readFileSync(join(root, 'docs', 'operations', 'kubernetes.md'), 'utf8');
-  return /for key in ([^;]+); do/.exec(page)?.[1]?.match(/[a-z-]+/g) ?? [];
+  const loops = [...page.matchAll(/for key in ([^;]+); do\s+openssl rand -(base64|hex)/g)];
+  return Object.fromEntries(
+    loops.flatMap(([, keys = '', encoding]) =>
+      (keys.match(/[a-z-]+/g) ?? []).map((key) => [key, secret(key, encoding as BufferEncoding)]),
+    ),
+  );
 }
 
 export function makeSecrets(): void {
@@ -26,7 +31,8 @@ export function makeSecrets(): void {
   });
   apply(
     generic('penstock-secrets', {
-      ...Object.fromEntries([...documentedKeys(), 'keycloak-admin'].map((key) => [key, secret(key)])),
+      ...documentedSecrets(),
+      'keycloak-admin': secret('keycloak-admin'),
       // Without quotes, a node would read this as a number with a wrong unit.
       'cluster-password': `12${secret('cluster-password')}`,
     }),
