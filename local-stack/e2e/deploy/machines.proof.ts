@@ -122,6 +122,8 @@ async function startDatabase(): Promise<void> {
   const psql = ['psql', '-h', folder, '-U', 'postgres'];
   await eventually(...psql, '-c', 'select 1');
   run({ args: [...psql, '-f', join(common, 'databases.sql')] });
+  // Keycloak does not run here, and a backup refuses a database without tables.
+  run({ args: [...psql, '-d', 'keycloak', '-c', 'set role keycloak; create table realm (id text)'] });
 }
 
 test.beforeAll(async () => {
