@@ -171,15 +171,17 @@ class TlsStackTest {
     @Test
     void refusesAWrongNameAndAnAuthorityUntilTheFileListsIt() throws Exception {
         HttpRequest.Builder subscription = request("/orgs/" + access.organization() + "/subscription");
+        HttpRequest.Builder revocations = request(account + "/revocations");
         renew("billing", ports.billing(), "own", "elsewhere.test");
         renew("account-service", ports.accountService(), "other", "localhost");
         awaitRefusal(subscription, "No subject alternative DNS name matching localhost");
-        awaitRefusal(issue(), "unable to find valid certification path");
+        awaitRefusal(revocations, "unable to find valid certification path");
 
         secure.certificates.trust("own", "other");
+        awaitAnswer(revocations);
         assertThat(call(issue()).path("creds").asText()).contains("BEGIN NATS USER JWT");
         renew("billing", ports.billing(), "own", "localhost");
-        call(subscription);
+        awaitAnswer(subscription);
         renew("account-service", ports.accountService(), "own", "localhost");
     }
 
@@ -187,19 +189,24 @@ class TlsStackTest {
     private static void awaitRefusal(HttpRequest.Builder request, String cause) throws Exception {
         try (HttpClient client = HttpClient.newHttpClient()) {
             await(cause, () -> {
-                var answers = Stream.generate(() -> client.sendAsync(
-                                request.copy()
-                                        .setHeader(
-                                                "Idempotency-Key",
-                                                UUID.randomUUID().toString())
-                                        .build(),
-                                HttpResponse.BodyHandlers.discarding()))
+                var answers = Stream.generate(
+                                () -> client.sendAsync(request.build(), HttpResponse.BodyHandlers.discarding()))
                         .limit(4)
                         .toList();
                 return answers.stream().map(CompletableFuture::join).toList().stream()
                                 .anyMatch(answer -> answer.statusCode() == 503)
                         && Files.readString(secure.stack.home().log("control-plane"))
                                 .contains(cause);
+            });
+        }
+    }
+
+    /** The control plane reads its files at intervals, and pauses its calls after failures. */
+    private static void awaitAnswer(HttpRequest.Builder request) throws Exception {
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            await("an answer", () -> {
+                HttpResponse<Void> answer = client.send(request.build(), HttpResponse.BodyHandlers.discarding());
+                return answer.statusCode() == 200;
             });
         }
     }
