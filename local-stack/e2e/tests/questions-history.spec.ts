@@ -22,8 +22,8 @@ test('why is this consumer stuck?', async ({ shop }) => {
   const verdict = 'All 3 messages it may hold are out for ack';
 
   const { page, answered } = await ask(shop);
-  const look = page.getByRole('row').filter({ hasText: 'ORDERS / invoicing' });
-  await expect(look).toContainText(verdict);
+  // The advisor may add a row about the same consumer at any time.
+  const look = page.getByRole('row').filter({ hasText: 'ORDERS / invoicing' }).filter({ hasText: verdict });
   await look.getByRole('link').click();
   await expect(page.getByText('It may hold 3 messages out for ack, and all 3 are out.')).toBeVisible();
   await expect(page.getByText(/^1,6\d\d matching messages, .* behind$/)).toBeVisible();
