@@ -2,6 +2,7 @@ package io.penstock.admin.realm;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.admin.support.AdminException;
 import io.penstock.admin.support.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +27,14 @@ final class Definition {
                 "PENSTOCK_PUBLIC_URL", publicUrl,
                 "PENSTOCK_CONSOLE_CLIENT_SECRET", consoleSecret,
                 "PENSTOCK_CONTROL_PLANE_CLIENT_SECRET", adminSecret);
+        values.forEach(Definition::requireUsable);
+    }
+
+    /** The control plane sends a client's secret unencoded, and Keycloak URL-decodes it. */
+    private static void requireUsable(String variable, String value) {
+        if (variable.endsWith("_SECRET") && (value.contains("+") || value.contains("%"))) {
+            throw new AdminException(variable + " cannot contain + or %. Make one with: openssl rand -hex 24");
+        }
     }
 
     String name() {
