@@ -56,7 +56,7 @@ class ServiceStart {
         changes.start();
         system.start(reconciler::compare, this::event);
         reconciler.start();
-        Thread.ofVirtual().name("audit-check").start(this::checkAudit);
+        Thread.ofPlatform().daemon().name("audit-check").start(this::checkAudit);
     }
 
     private void event(Message message) {

@@ -64,7 +64,7 @@ public final class SystemConnection implements NodeClaims {
     }
 
     void start(Runnable onConnected, Consumer<Message> onEvent) {
-        Thread.ofVirtual().name("system-connection").start(() -> keepConnected(onConnected, onEvent));
+        Thread.ofPlatform().daemon().name("system-connection").start(() -> keepConnected(onConnected, onEvent));
     }
 
     private void keepConnected(Runnable onConnected, Consumer<Message> onEvent) {
