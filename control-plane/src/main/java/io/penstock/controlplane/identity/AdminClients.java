@@ -25,12 +25,11 @@ class AdminClients {
             @ConfigProperty(name = "penstock.keycloak.admin-secret-alternate") Optional<String> alternate) {
         this.config = config;
         this.serverUrl = config.serverUrl().orElseThrow();
-        this.secret = new ClientSecret(
+        ClientForms forms = new ClientForms(
                 HttpClient.newBuilder().sslContext(tls.sslContext()).build(),
                 serverUrl.replaceFirst("/$", "") + "/realms/" + config.realm(),
-                config.clientId(),
-                config.clientSecret().orElse(null),
-                alternate);
+                config.clientId());
+        this.secret = new ClientSecret(forms, config.clientSecret().orElse(null), alternate);
     }
 
     @Produces

@@ -9,7 +9,7 @@ import io.penstock.controlplane.web.Outages;
 import io.quarkus.oidc.RefreshToken;
 import io.quarkus.security.identity.CurrentIdentityAssociation;
 import io.quarkus.security.identity.SecurityIdentity;
-import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
 import jakarta.json.JsonString;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import org.eclipse.microprofile.jwt.JsonWebToken;
 import org.jboss.logging.Logger;
 
 /** Tells who is behind the session of the present request. */
-@ApplicationScoped
+@RequestScoped
 public class Identities {
     private static final Logger LOG = Logger.getLogger(Identities.class);
     /** The ID token's claim that holds the person's realm roles. */
@@ -43,11 +43,20 @@ public class Identities {
     @Inject
     SecondFactors factors;
 
+    private Session found;
+
     /** A person and the identity provider's id of the session, which stays the same when tokens are refreshed. */
     public record Session(Principal principal, String sid, boolean staff) {}
 
-    /** The session, or 401. */
+    /** The session as it was at the first call of this request, or 401. */
     public Session current() {
+        if (found == null) {
+            found = find();
+        }
+        return found;
+    }
+
+    private Session find() {
         SecurityIdentity identity;
         try {
             identity = association.getDeferredIdentity().await().atMost(PATIENCE);
@@ -81,7 +90,7 @@ public class Identities {
         Principal who = users.principal(sub, email, name == null || name.isBlank() ? email : name);
         SignIn signIn = new SignIn(
                 // Providers that the operator added to the realm are trusted like the password.
-                provider != null && provider.startsWith("org_") ? provider : null,
+                provider != null && SignIn.isTenantProvider(provider) ? provider : null,
                 claims.apply("auth_time") instanceof Number at ? Instant.ofEpochSecond(at.longValue()) : Instant.EPOCH,
                 factors.state(who, sid));
         return new Session(who.signedIn(signIn), sid, !signIn.bySso() && isStaff(claims.apply(ROLES)));

@@ -2,6 +2,7 @@ package io.penstock.controlplane.identity;
 
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.tenancy.SignIn;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.control.ActivateRequestContext;
 import jakarta.inject.Inject;
@@ -79,7 +80,7 @@ public class KeycloakDirectory implements UserDirectory {
         // Whoever knew the former password could have linked an identity of their own.
         users().get(id).getFederatedIdentity().stream()
                 .map(FederatedIdentityRepresentation::getIdentityProvider)
-                .filter(provider -> provider.startsWith("org_"))
+                .filter(SignIn::isTenantProvider)
                 .forEach(users().get(id)::removeFederatedIdentity);
         users().get(id).logout();
         keycloak.realm(realm).attackDetection().clearBruteForceForUser(id);

@@ -1,15 +1,13 @@
 package io.penstock.controlplane.identity;
 
-import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.identity.PasswordResetResource.PasswordResetDone;
-import io.penstock.controlplane.org.Organizations;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Principal;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Background;
 import io.penstock.controlplane.web.Etags;
-import io.penstock.controlplane.web.LastingMacs;
+import io.penstock.controlplane.web.PersistentMacs;
 import io.penstock.controlplane.web.Secrets;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -22,7 +20,6 @@ import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -44,9 +41,6 @@ public class PasswordResets {
     UserDirectory directory;
 
     @Inject
-    Organizations organizations;
-
-    @Inject
     PasswordMails mails;
 
     @Inject
@@ -59,10 +53,10 @@ public class PasswordResets {
     Secrets secrets;
 
     @Inject
-    LastingMacs macs;
+    PersistentMacs macs;
 
     @Inject
-    Audit audit;
+    MemberAudit audit;
 
     @Inject
     Clock clock;
@@ -79,7 +73,7 @@ public class PasswordResets {
 
     private void send(UserDirectory.DirectoryUser user) {
         String email = user.email().toLowerCase(Locale.ROOT);
-        String mac = HexFormat.of().formatHex(macs.mac(LastingMacs.Purpose.PASSWORD_RESET, email));
+        String mac = HexFormat.of().formatHex(macs.mac(PersistentMacs.Purpose.PASSWORD_RESET, email));
         String token = secrets.token(32);
         boolean goes = tenancy.holding(mac, () -> note(mac, hash(token), user.id()));
         if (goes) {
@@ -177,16 +171,7 @@ public class PasswordResets {
         }
         Object[] row = (Object[]) found.getFirst();
         Principal who = new Principal((String) row[0], sub, (String) row[1], (String) row[2]);
-        organizations
-                .memberships(who)
-                .forEach(membership -> tenancy.onOrganization(who, membership.id(), scope -> {
-                    audit.success(
-                            scope,
-                            "member.password_reset",
-                            "/v1/orgs/" + scope.orgId() + "/members/" + who.userId(),
-                            Map.of());
-                    return null;
-                }));
+        audit.record(who, "member.password_reset");
         return who.email();
     }
 

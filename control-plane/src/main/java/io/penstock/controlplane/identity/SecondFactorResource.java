@@ -1,10 +1,7 @@
 package io.penstock.controlplane.identity;
 
-import io.penstock.controlplane.audit.Audit;
-import io.penstock.controlplane.org.Organizations;
 import io.penstock.controlplane.secondfactor.SecondFactors;
 import io.penstock.controlplane.tenancy.Principal;
-import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.Self;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -16,18 +13,15 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Response;
 import java.util.List;
-import java.util.Map;
 
-/** The own authenticator app. */
+/** Sets up, checks and removes the caller's authenticator app. */
 @Path("/v1/me/second-factor/actions")
 @Produces("application/json")
 @RunOnVirtualThread
 public class SecondFactorResource {
     private final Identities identities;
     private final SecondFactors factors;
-    private final Organizations organizations;
-    private final Tenancy tenancy;
-    private final Audit audit;
+    private final MemberAudit audit;
     private final Bodies bodies;
 
     /** A code of the app, or a recovery code. */
@@ -38,17 +32,9 @@ public class SecondFactorResource {
     /** Shown once. */
     public record RecoveryCodes(List<String> recoveryCodes) {}
 
-    SecondFactorResource(
-            Identities identities,
-            SecondFactors factors,
-            Organizations organizations,
-            Tenancy tenancy,
-            Audit audit,
-            Bodies bodies) {
+    SecondFactorResource(Identities identities, SecondFactors factors, MemberAudit audit, Bodies bodies) {
         this.identities = identities;
         this.factors = factors;
-        this.organizations = organizations;
-        this.tenancy = tenancy;
         this.audit = audit;
         this.bodies = bodies;
     }
@@ -67,7 +53,7 @@ public class SecondFactorResource {
     public RecoveryCodes confirm(byte[] body) {
         Identities.Session session = identities.current();
         List<String> codes = factors.confirm(session.principal(), session.sid(), code(body));
-        record(session.principal(), "member.second_factor_enabled");
+        audit.record(session.principal(), "member.second_factor_enabled");
         return new RecoveryCodes(codes);
     }
 
@@ -88,20 +74,11 @@ public class SecondFactorResource {
     public Response remove(byte[] body) {
         Principal who = identities.current().principal();
         factors.remove(who, code(body));
-        record(who, "member.second_factor_removed");
+        audit.record(who, "member.second_factor_removed");
         return Response.noContent().build();
     }
 
     private String code(byte[] body) {
         return bodies.read(body, SecondFactorCode.class).code();
-    }
-
-    private void record(Principal who, String action) {
-        for (Organizations.Membership membership : organizations.memberships(who)) {
-            tenancy.onOrganization(who.withoutSignInRules(), membership.id(), scope -> {
-                audit.success(scope, action, "/v1/orgs/" + scope.orgId() + "/members/" + who.userId(), Map.of());
-                return null;
-            });
-        }
     }
 }

@@ -7,7 +7,7 @@ import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Principal;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
-import io.penstock.controlplane.web.LastingMacs;
+import io.penstock.controlplane.web.PersistentMacs;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import java.util.HexFormat;
@@ -24,14 +24,14 @@ public class Owners {
     private final EntityManager database;
     private final Tenancy tenancy;
     private final Billing billing;
-    private final LastingMacs macs;
+    private final PersistentMacs macs;
     private final long mostPerMailbox;
 
     Owners(
             EntityManager database,
             Tenancy tenancy,
             Billing billing,
-            LastingMacs macs,
+            PersistentMacs macs,
             @ConfigProperty(name = "penstock.signup.organizations-per-address", defaultValue = "5") int most,
             @ConfigProperty(name = "penstock.rate-limit.factor", defaultValue = "1") double factor) {
         this.database = database;
@@ -112,6 +112,6 @@ public class Owners {
     }
 
     private String mailbox(String email) {
-        return HexFormat.of().formatHex(macs.mac(LastingMacs.Purpose.MAILBOX, Mailboxes.canonical(email)));
+        return HexFormat.of().formatHex(macs.mac(PersistentMacs.Purpose.MAILBOX, Mailboxes.canonical(email)));
     }
 }

@@ -5,7 +5,7 @@ import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Principal;
 import io.penstock.controlplane.tenancy.SignIn;
 import io.penstock.controlplane.tenancy.Tenancy;
-import io.penstock.controlplane.web.LastingMacs;
+import io.penstock.controlplane.web.PersistentMacs;
 import io.penstock.controlplane.web.Secrets;
 import jakarta.inject.Singleton;
 import java.time.Clock;
@@ -27,7 +27,7 @@ public class SecondFactors {
     private final Tenancy tenancy;
     private final FactorRows rows;
     private final Secrets secrets;
-    private final LastingMacs macs;
+    private final PersistentMacs macs;
     private final Clock clock;
     private final Duration sessionLife;
 
@@ -38,7 +38,7 @@ public class SecondFactors {
             Tenancy tenancy,
             FactorRows rows,
             Secrets secrets,
-            LastingMacs macs,
+            PersistentMacs macs,
             Clock clock,
             @ConfigProperty(name = "penstock.session.absolute", defaultValue = "24h") Duration sessionLife) {
         this.tenancy = tenancy;
@@ -156,6 +156,6 @@ public class SecondFactors {
 
     private byte[] secret(Principal who, String salt) {
         return Arrays.copyOf(
-                macs.mac(LastingMacs.Purpose.SECOND_FACTOR, who.userId() + " " + salt), Codes.SECRET_BYTES);
+                macs.mac(PersistentMacs.Purpose.SECOND_FACTOR, who.userId() + " " + salt), Codes.SECRET_BYTES);
     }
 }

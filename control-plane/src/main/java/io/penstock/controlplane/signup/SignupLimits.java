@@ -4,7 +4,7 @@ import io.penstock.controlplane.mail.Mailboxes;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Tenancy;
-import io.penstock.controlplane.web.LastingMacs;
+import io.penstock.controlplane.web.PersistentMacs;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -33,7 +33,7 @@ class SignupLimits {
 
     private final Tenancy tenancy;
     private final EntityManager database;
-    private final LastingMacs macs;
+    private final PersistentMacs macs;
     private final Clock clock;
     private final long perAddress;
     private final long perNetwork;
@@ -41,7 +41,7 @@ class SignupLimits {
     SignupLimits(
             Tenancy tenancy,
             EntityManager database,
-            LastingMacs macs,
+            PersistentMacs macs,
             Clock clock,
             @ConfigProperty(name = "penstock.signup.per-address", defaultValue = "5") int perAddress,
             @ConfigProperty(name = "penstock.signup.per-network", defaultValue = "50") int perNetwork,
@@ -61,7 +61,7 @@ class SignupLimits {
     }
 
     private void count(String kind, String value, long most, String whose) {
-        String key = kind + ":" + HexFormat.of().formatHex(macs.mac(LastingMacs.Purpose.SIGNUP_COUNT, value));
+        String key = kind + ":" + HexFormat.of().formatHex(macs.mac(PersistentMacs.Purpose.SIGNUP_COUNT, value));
         Instant now = clock.instant();
         tenancy.present(key);
         Object[] row = (Object[]) database.createNativeQuery(

@@ -18,6 +18,11 @@ public record SignIn(String provider, Instant at, SecondFactor secondFactor) {
         VERIFIED
     }
 
+    /** In Keycloak, the alias of a tenant's identity provider is the id of its organisation. */
+    public static boolean isTenantProvider(String alias) {
+        return alias.startsWith("org_");
+    }
+
     public boolean bySso() {
         return provider != null;
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 @QuarkusTest
 @TestProfile(QuickProfile.class)
-class LastingMacsTest {
+class PersistentMacsTest {
     @Test
     void macOfAnEarlierReleaseOutlastsRotationsAndAStartWithAWrongSecret() {
         String first = secret();
@@ -31,11 +31,11 @@ class LastingMacsTest {
     }
 
     private static byte[] start(String secret, String alternate) {
-        return new LastingMacs(
+        return new PersistentMacs(
                         new Secrets(secret, Optional.of(alternate)),
                         CDI.current().select(Tenancy.class).get(),
                         CDI.current().select(EntityManager.class).get())
-                .mac(LastingMacs.Purpose.MAILBOX, "a@b.test");
+                .mac(PersistentMacs.Purpose.MAILBOX, "a@b.test");
     }
 
     private static String secret() {

@@ -18,8 +18,8 @@ import org.jboss.logging.Logger;
  */
 @Startup
 @Singleton
-public final class LastingMacs {
-    private static final Logger LOG = Logger.getLogger(LastingMacs.class);
+public final class PersistentMacs {
+    private static final Logger LOG = Logger.getLogger(PersistentMacs.class);
     private static final String SEAL = "lasting-key";
 
     private final Secrets secrets;
@@ -40,7 +40,7 @@ public final class LastingMacs {
         }
     }
 
-    LastingMacs(Secrets secrets, Tenancy tenancy, EntityManager database) {
+    PersistentMacs(Secrets secrets, Tenancy tenancy, EntityManager database) {
         this.secrets = secrets;
         this.database = database;
         this.keys = tenancy.worker(() -> Arrays.stream(Purpose.values())
