@@ -9,12 +9,11 @@ import io.penstock.movein.plan.Side;
 import io.penstock.movein.plan.StreamMove;
 import io.penstock.movein.server.MoveException;
 import io.penstock.movein.server.Server;
-import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.Durations;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -140,13 +139,11 @@ public final class Main implements Callable<Integer> {
     }
 
     private static Duration duration(String text) {
-        String plain = text.replace(" ", "").toLowerCase(Locale.ROOT).replace("min", "m");
-        // A comma before three digits may separate thousands.
-        plain = plain.replaceAll(",(\\d{1,2}[a-z])", ".$1");
-        if (!plain.matches("(\\d{1,5}(\\.\\d+)?(ms|s|m|h)){1,3}")) {
-            throw new TypeConversionException("'" + text + "' is not a time such as 500ms, 30s or 5m");
+        try {
+            return Durations.parseTyped(text);
+        } catch (IllegalArgumentException e) {
+            throw new TypeConversionException(e.getMessage());
         }
-        return Duration.ofNanos(GoTime.parseDuration(plain));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.penstock.protocol;
 
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.Locale;
 
 /** Durations in Go's notation: {@code 1m30s}, {@code 250ms}, {@code 1.5h}. */
 public final class Durations {
@@ -23,6 +24,30 @@ public final class Durations {
     /** Like {@link #parse}, and reads the unit {@code d} as 24 hours. */
     public static Duration parseWithDays(String text) {
         return parse(text, true);
+    }
+
+    /**
+     * Reads a duration as people type it in an option: {@code 90s}, {@code 10 min}, {@code 1,5H}, {@code 1h 30m},
+     * {@code 7d}.
+     *
+     * @throws IllegalArgumentException with a message for that person when it is none or is negative
+     */
+    public static Duration parseTyped(String text) {
+        String plain = text.strip()
+                .toLowerCase(Locale.ROOT)
+                .replaceAll("(?<=\\d)\\h+(?=\\p{L})|(?<=\\p{L})\\h+(?=\\d)", "")
+                .replace("min", "m")
+                // A comma before three digits may separate thousands.
+                .replaceAll(",(\\d{1,2}\\p{L})", ".$1");
+        String refusal = "\"" + text + "\" is not a time such as 500ms, 30s or 5m";
+        if (plain.startsWith("-")) {
+            throw new IllegalArgumentException(refusal);
+        }
+        try {
+            return parseWithDays(plain);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(refusal, e);
+        }
     }
 
     private static Duration parse(String text, boolean days) {

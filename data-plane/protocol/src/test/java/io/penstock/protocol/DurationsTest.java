@@ -10,6 +10,22 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class DurationsTest {
     @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"' 90s '|PT90S", "10 min|PT10M", "1,5H|PT90M", "1h 30m|PT90M", "7d|PT168H", "5\u00a0s|PT5S"})
+    void readsWhatPeopleType(String text, Duration expected) {
+        assertThat(Durations.parseTyped(text)).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"10", "1,000s", "1 0s", "-5s", "''", "3 weeks", "9999999999d"})
+    void refusesWhatCouldBeMisread(String text) {
+        assertThatThrownBy(() -> Durations.parseTyped(text)).hasMessageStartingWith("\"" + text + "\" is not a time");
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "1s,PT1S",
         "1m30s,PT1M30S",

@@ -95,9 +95,9 @@ public final class RealmCommand {
 
         private Duration patience() {
             try {
-                return Durations.parse(patience.strip());
+                return Durations.parseTyped(patience);
             } catch (IllegalArgumentException e) {
-                throw new AdminException("--wait must be a duration such as 90s or 5m, not \"" + patience + "\"", e);
+                throw new AdminException("--wait: " + e.getMessage(), e);
             }
         }
 
