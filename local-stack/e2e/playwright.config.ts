@@ -7,6 +7,9 @@ const browser = {
   },
 };
 
+// Recording a trace slows every step, and CI keeps no files.
+const trace = process.env.CI ? 'off' : ({ mode: 'retain-on-failure', screenshots: false, sources: false } as const);
+
 export default defineConfig({
   testDir: './tests',
   outputDir: './test-results',
@@ -18,7 +21,7 @@ export default defineConfig({
   timeout: 400_000,
   expect: { timeout: 60_000 },
   reporter: [['list']],
-  use: { ...browser, actionTimeout: 60_000, trace: { mode: 'retain-on-failure', screenshots: false, sources: false }, screenshot: 'only-on-failure', viewport: { width: 1440, height: 900 } },
+  use: { ...browser, actionTimeout: 60_000, trace, screenshot: 'only-on-failure', viewport: { width: 1440, height: 900 } },
   projects: [
     { name: 'journeys', testMatch: /.*\.spec\.ts/ },
     // Needs a stack with two regions: npm run regions.

@@ -2,6 +2,7 @@ package io.penstock.localstack;
 
 import io.penstock.localstack.StackState.Started;
 import io.penstock.localstack.process.Detached;
+import io.penstock.localstack.process.ThreadDump;
 import io.penstock.localstack.service.Service;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -11,6 +12,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -45,6 +48,7 @@ final class Starter {
     void startTogether(List<Service> services) {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             Map<String, Future<?>> starts = new LinkedHashMap<>();
+            Queue<Future<?>> setUps = new ConcurrentLinkedQueue<>();
             for (Service service : services) {
                 List<Future<?>> needed = stack.needs(service).stream()
                         .filter(starts::containsKey)
@@ -52,10 +56,13 @@ final class Starter {
                         .toList();
                 starts.put(service.name(), threads.submit(() -> {
                     needed.forEach(Starter::await);
-                    start(service);
+                    if (start(service)) {
+                        setUps.add(threads.submit(service::finishSetUp));
+                    }
                 }));
             }
             starts.values().forEach(Starter::await);
+            setUps.forEach(Starter::await);
         }
     }
 
@@ -73,12 +80,12 @@ final class Starter {
         }
     }
 
-    /** Starts one service unless it runs, and waits for it. */
-    void start(Service service) {
+    /** Starts one service unless it runs, and waits for it. Returns whether it started the service. */
+    private boolean start(Service service) {
         Started known = known(service.name());
         if (known != null && known.alive() != null) {
             say("%-16s runs", service.name());
-            return;
+            return false;
         }
         long begin = System.nanoTime();
         say("%-16s starting …", service.name());
@@ -89,6 +96,7 @@ final class Starter {
         awaitReady(service, process, log, begin);
         service.afterStart();
         say("%-16s ready after %.1f s", service.name(), (System.nanoTime() - begin) / 1e9);
+        return true;
     }
 
     private void awaitReady(Service service, Process process, Path log, long begin) {
@@ -100,7 +108,10 @@ final class Starter {
             }
             if (System.nanoTime() - begin > limit) {
                 throw new StackException(service.name() + " did not answer within "
-                        + service.startLimit().toSeconds() + " s. Its log, " + log + ", ends with:\n" + tail(log));
+                        + service.startLimit().toSeconds() + " s. Its log, " + log + ", ends with:\n" + tail(log)
+                        + ThreadDump.of(process.toHandle(), stack.home().log(service.name() + "-threads"))
+                                .map(file -> "\nA thread dump is in " + file)
+                                .orElse(""));
             }
             // Each probe costs a starting service time and a log line, so a slow one is asked less often.
             LockSupport.parkNanos(Math.clamp((System.nanoTime() - begin) / 30, POLL_NANOS, 10 * POLL_NANOS));

@@ -74,7 +74,7 @@ public final class Keycloak implements Service {
     }
 
     @Override
-    public void afterStart() {
+    public void finishSetUp() {
         try {
             new StaffLogin(URI.create(stack.keycloakUrl()))
                     .create(stack.secrets().keycloakAdmin(), stack.secrets().staffLogin());

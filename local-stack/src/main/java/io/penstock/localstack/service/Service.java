@@ -19,6 +19,9 @@ public interface Service {
     /** What follows once it is ready and before the services that need it start. */
     default void afterStart() {}
 
+    /** Set-up that no other service needs. It runs beside their starts, and the stack is up only after it. */
+    default void finishSetUp() {}
+
     /** How long a start may take on a slow machine. */
     default Duration startLimit() {
         return Duration.ofMinutes(2);
