@@ -278,9 +278,9 @@ run_suites() {
   local suite
   FAILED= TOOK=
   case ${1:-} in -h | --help) suite_help; return 0 ;; esac
-  # Wire, faults, acceptance and e2e wait for processes most of the time, and the build often leaves a core free.
+  # The first group needs no Java build and uses the core that the build often leaves free. Long suites come first.
   # Chaos runs alone: it adds network interfaces, which makes a browser drop its requests.
-  [ $# -gt 0 ] || set -- lint quick+provider e2e+wire+console+acceptance+services+faults chaos
+  [ $# -gt 0 ] || set -- quick+lint+provider+console e2e+wire+services+acceptance+faults chaos
   for suite in ${*//+/ }; do
     case " $SUITES " in *" ${suite/#deploy:*/deploy} "*) ;; *) say "penstock: there is no suite \"$suite\""; suite_help >&2; exit 2 ;; esac
   done

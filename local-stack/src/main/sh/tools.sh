@@ -38,16 +38,15 @@ install_stripe_mock() {
   GOBIN=$TOOL_BIN "$GO" install "github.com/stripe/stripe-mock@$STRIPE_MOCK_VERSION" >&2 || die "stripe-mock could not be installed"
 }
 
-# A browser for the console's tests; sets CHROMIUM.
+# A browser for the console's tests; sets CHROMIUM. The headless shell needs a third less processor time than the whole browser.
 install_browser() {
-  CHROMIUM=${CHROMIUM:-$(command -v chromium || command -v chromium-browser || command -v google-chrome || true)}
-  if [ -z "$CHROMIUM" ]; then
-    [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null ||
-      die "no Chromium found. Install it (Debian: apt-get install chromium), or set CHROMIUM to its path."
+  if [ -z "${CHROMIUM:-}" ] && ! command -v chromium-headless-shell >/dev/null && [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
     say "Installing Chromium …"
-    { apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -q -y chromium; } >&2
-    CHROMIUM=$(command -v chromium) || die "Chromium could not be installed"
+    { apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -q -y chromium-headless-shell; } >&2 ||
+      say "Chromium's headless shell could not be installed; looking for another Chromium."
   fi
+  CHROMIUM=${CHROMIUM:-$(command -v chromium-headless-shell || command -v chromium || command -v chromium-browser || command -v google-chrome || true)}
+  [ -n "$CHROMIUM" ] || die "no Chromium found. Install it (Debian: apt-get install chromium-headless-shell), or set CHROMIUM to its path."
   export CHROMIUM
 }
 
