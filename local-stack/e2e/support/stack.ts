@@ -1,20 +1,20 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const here = dirname(fileURLToPath(import.meta.url));
 export const root = join(here, '..', '..', '..');
 export const penstock = join(root, 'penstock');
-const homeFile = join(here, '..', 'node_modules', '.penstock-home');
 
-/** Setup, tests and teardown run in processes of their own; a file tells them where the stack is. */
+/** Playwright passes the setup's environment to the tests and the teardown, so each run knows only its own stack. */
 export function rememberHome(path: string): void {
-  writeFileSync(homeFile, path);
+  process.env.PENSTOCK_E2E_OWN_HOME = path;
 }
 
 export function home(): string {
-  return process.env.PENSTOCK_E2E_HOME ?? readFileSync(homeFile, 'utf8');
+  const path = process.env.PENSTOCK_E2E_HOME ?? process.env.PENSTOCK_E2E_OWN_HOME;
+  if (!path) throw new Error('this run has started no stack, and PENSTOCK_E2E_HOME names none');
+  return path;
 }
 
 export interface Addresses {
