@@ -1,8 +1,10 @@
 import { expect, test, type Browser, type Page } from '@playwright/test';
-import { createHmac } from 'node:crypto';
 import { join } from 'node:path';
+import { appCode } from '../support/authenticator.ts';
 import { seriousFindings } from '../support/axe.ts';
-import { companyProvider, type CompanyProvider } from '../support/company-provider.ts';
+import { certifiedProvider, type CertifiedProvider } from '../support/certified-provider.ts';
+import { companyProvider } from '../support/company-provider.ts';
+import { mailTo } from '../support/mail.ts';
 import { addresses } from '../support/stack.ts';
 import { tenant, type Tenant } from '../support/tenants.ts';
 
@@ -15,7 +17,7 @@ test.describe.configure({ mode: 'serial' });
 
 let owner: Tenant;
 let org: string;
-let provider: CompanyProvider | undefined;
+const providers: { stop: () => void }[] = [];
 const opened: Page[] = [];
 
 test.beforeAll(async ({ browser }) => {
@@ -24,7 +26,7 @@ test.beforeAll(async ({ browser }) => {
 });
 
 test.afterAll(async () => {
-  provider?.stop();
+  for (const provider of providers) provider.stop();
   for (const page of [owner.page, ...opened]) await page.context().close();
 });
 
@@ -51,6 +53,16 @@ async function submit(page: Page, realm: 'penstock' | 'company', name: string, p
   await page.locator('#kc-login').click();
 }
 
+async function inConsole(page: Page): Promise<void> {
+  await page.waitForURL((url) => url.origin === addresses().console && !/^\/(auth|sso)\//.test(url.pathname));
+}
+
+async function removeProvider(page: Page): Promise<void> {
+  await page.getByRole('button', { name: 'Remove provider' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Remove provider' }).click();
+  await expect(page.getByRole('dialog')).toBeHidden();
+}
+
 /** Checks the page with axe. With PENSTOCK_SHOTS, also saves pictures of it in that folder. */
 async function look(page: Page, name: string): Promise<void> {
   expect(await seriousFindings(page)).toEqual([]);
@@ -68,24 +80,12 @@ async function look(page: Page, name: string): Promise<void> {
   }
 }
 
-/** What an authenticator app shows, by RFC 6238. */
-function appCode(secret: string): string {
-  const bits = secret
-    .replace(/\s/g, '')
-    .replace(/./g, (letter) => 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567'.indexOf(letter).toString(2).padStart(5, '0'));
-  const key = Buffer.from((bits.match(/.{8}/g) ?? []).map((byte) => parseInt(byte, 2)));
-  const step = Buffer.alloc(8);
-  step.writeBigUInt64BE(BigInt(Math.floor(Date.now() / 30_000)));
-  const mac = createHmac('sha1', key).update(step).digest();
-  return String((mac.readUInt32BE(mac.readUInt8(19) & 15) & 0x7fffffff) % 1_000_000).padStart(6, '0');
-}
-
 test('an organisation signs in through its own provider, and requires it', async ({ browser }) => {
   const { page, who } = owner;
   const other = await owner.call<{ id: string }>('POST', '/orgs', { name: 'Another' });
   const sso = await owner.call<{ redirect_uri: string }>('GET', `/orgs/${org}/sso`);
   const company = await companyProvider(sso.redirect_uri, { member: 'member@company.example', impostor: who.email });
-  provider = company;
+  providers.push(company);
 
   await page.goto(`${addresses().console}/orgs/${org}/sign-in`);
   await page.getByLabel('Issuer').fill(` ${company.issuer}/ `);
@@ -111,7 +111,7 @@ test('an organisation signs in through its own provider, and requires it', async
     await expect(first.getByText('Enter your Penstock e-mail and password once')).toBeVisible();
     await look(first, 'link');
     await submit(first, 'penstock', who.email, who.password);
-    await first.waitForURL((url) => url.origin === addresses().console && !url.pathname.startsWith('/auth/'));
+    await inConsole(first);
     expect((await me(first)).sign_in.sso_organization_id).toBe(org);
     expect(await statusOf(first, `/accounts/${owner.account}`)).toBe(200);
     expect(await statusOf(first, `/orgs/${other.id}`)).toBe(404);
@@ -155,9 +155,58 @@ test('an owner sets up a second factor, requires it, and gets in with a recovery
   expect(await statusOf(next, `/accounts/${owner.account}`)).toBe(403);
   await next.getByRole('textbox', { name: 'Code' }).fill(codes[0] ?? '');
   await next.getByRole('button', { name: 'Verify' }).click();
-  await next.getByRole('button', { name: 'Remove provider' }).click();
-  await next.getByRole('dialog').getByRole('button', { name: 'Remove provider' }).click();
+  await removeProvider(next);
   await expect
     .poll(async () => (await owner.call<{ configured: boolean }>('GET', `/orgs/${org}/sso`)).configured)
     .toBe(false);
+});
+
+test('with a provider other than Keycloak, a link ends with its issuer or its password', async ({ browser }) => {
+  const member = await tenant(browser, 'linked');
+  opened.push(member.page);
+  const id = (await me(member.page)).organizations[0]?.id ?? '';
+  const { redirect_uri: redirect } = await member.call<{ redirect_uri: string }>('GET', `/orgs/${id}/sso`);
+  const basic = await certifiedProvider(redirect, 'client_secret_basic');
+  const post = await certifiedProvider(redirect, 'client_secret_post');
+  providers.push(basic, post);
+  const use = ({ issuer, clientId, secret }: CertifiedProvider) =>
+    member.call('PUT', `/orgs/${id}/sso`, { issuer, client_id: clientId, client_secret: secret });
+
+  /** The second sign-in needs no password. It also puts the link into Keycloak's cache. */
+  async function mustLink(password: string): Promise<void> {
+    const first = await newBrowser(browser, `/sso/${id}`);
+    await expect(first.getByText('Enter your Penstock e-mail and password once')).toBeVisible();
+    await submit(first, 'penstock', member.who.email, password);
+    await inConsole(first);
+    const later = await newBrowser(browser, `/sso/${id}`);
+    await inConsole(later);
+    expect((await me(later)).sign_in.sso_organization_id).toBe(id);
+  }
+
+  await use(basic);
+  await mustLink(member.who.password);
+
+  await test.step('another issuer names the same subject', async () => {
+    await use(post);
+    await mustLink(member.who.password);
+  });
+
+  await test.step('the provider is removed and added again', async () => {
+    await member.page.goto(`${addresses().console}/orgs/${id}/sign-in`);
+    await removeProvider(member.page);
+    await use(post);
+    await mustLink(member.who.password);
+  });
+
+  await test.step('the password is reset', async () => {
+    const { request } = await newBrowser(browser, '/forgot-password');
+    const send = (path: string, data: object) =>
+      request.post(`${addresses().api}${path}`, { data, headers: { Origin: addresses().console } });
+    await expect(await send('/password-reset', { email: member.who.email })).toBeOK();
+    const link = /reset\S*token=([\w.-]+)/;
+    const token = link.exec((await mailTo(member.who.email, link)).text)?.[1];
+    const password = `another ${member.who.password}`;
+    await expect(await send('/password-reset/confirm', { token, password })).toBeOK();
+    await mustLink(password);
+  });
 });

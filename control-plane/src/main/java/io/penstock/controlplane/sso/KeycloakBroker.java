@@ -8,6 +8,7 @@ import jakarta.ws.rs.ProcessingException;
 import jakarta.ws.rs.WebApplicationException;
 import jakarta.ws.rs.core.Response;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
@@ -15,7 +16,9 @@ import org.eclipse.microprofile.faulttolerance.Timeout;
 import org.jboss.logging.Logger;
 import org.keycloak.admin.client.Keycloak;
 import org.keycloak.admin.client.resource.IdentityProvidersResource;
+import org.keycloak.admin.client.resource.UsersResource;
 import org.keycloak.representations.idm.IdentityProviderRepresentation;
+import org.keycloak.representations.idm.UserRepresentation;
 
 /** The realm's identity providers. */
 @ApplicationScoped
@@ -26,6 +29,8 @@ public class KeycloakBroker implements IdentityBroker {
 
     /** Made by {@code realm apply}. It links only after the person's password, and creates no user. */
     private static final String LINK_FLOW = "penstock-link-by-password";
+
+    private static final int PAGE = 100;
 
     private final Keycloak keycloak;
     private final String realm;
@@ -63,10 +68,30 @@ public class KeycloakBroker implements IdentityBroker {
     @Override
     public void remove(String orgId) {
         try {
-            find(orgId).ifPresent(_ -> providers().get(orgId).remove());
+            find(orgId).ifPresent(provider -> {
+                // A disabled provider starts no new links.
+                provider.setEnabled(false);
+                providers().get(orgId).update(provider);
+                removeLinks(orgId);
+                providers().get(orgId).remove();
+            });
         } catch (WebApplicationException | ProcessingException failed) {
             throw unavailable(failed.toString());
         }
+    }
+
+    /**
+     * Keycloak deletes a provider's links from its database but not from its user cache. The next issuer under the same alias could
+     * then sign in as a linked person without the password. Removing a single link evicts it.
+     */
+    private void removeLinks(String orgId) {
+        for (List<UserRepresentation> page = linked(orgId); !page.isEmpty(); page = linked(orgId)) {
+            page.forEach(user -> users().get(user.getId()).removeFederatedIdentity(orgId));
+        }
+    }
+
+    private List<UserRepresentation> linked(String orgId) {
+        return users().search(null, null, null, null, null, orgId, null, 0, PAGE, null, true);
     }
 
     private void create(IdentityProviderRepresentation provider) {
@@ -124,6 +149,10 @@ public class KeycloakBroker implements IdentityBroker {
 
     private IdentityProvidersResource providers() {
         return keycloak.realm(realm).identityProviders();
+    }
+
+    private UsersResource users() {
+        return keycloak.realm(realm).users();
     }
 
     private static ProblemException unavailable(String reason) {
