@@ -36,7 +36,8 @@ test('a stream is edited, shown as Terraform, purged by subject and deleted by n
   const page = await owner.goto('/streams/JOBS/edit');
   await page.getByLabel('Description').fill('Jobs to do');
   await page.getByRole('button', { name: 'Save changes' }).click();
-  await expect(page.getByRole('heading', { level: 1, name: 'JOBS', exact: true })).toBeVisible();
+  // The heading may also show that nobody pulls from the consumer.
+  await expect(page.getByRole('heading', { level: 1, name: /^JOBS\b/ })).toBeVisible();
   await expect(page.getByText('Jobs to do').first()).toBeVisible();
 
   await page.getByRole('button', { name: 'Copy stream JOBS as Terraform' }).click();
