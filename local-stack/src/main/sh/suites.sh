@@ -209,15 +209,15 @@ ended() {
 # What a failed suite said from its first complaint on, or else at its end. $1: its name.
 complaint() {
   local said
-  said=$(sed $'s/\e\\[[0-9;]*m//g' "$LOGS/$1" | grep -vE '^[[:space:]]*(at |$)' | cut -c1-240) || true
+  said=$(sed $'s/\e\\[[0-9;]*m//g' "$LOGS/$1" | grep -avE '^[[:space:]]*(at |$)' | cut -c1-240) || true
   say "=== why $1 failed; all it said is in $LOGS/$1"
-  grep -E -m1 -A45 '^\[ERROR\]|^ +1\) |^ *(--- )?FAIL' <<<"$said" >&2 || tail -n 45 <<<"$said" >&2
+  grep -aE -m1 -A45 '^\[ERROR\]|^ +1\) |^ *(--- )?FAIL' <<<"$said" >&2 || tail -n 45 <<<"$said" >&2
 }
 
 # The failed tests of a suite and their first errors, in a few lines. $1: its name.
 failed_tests() {
   sed $'s/\e\\[[0-9;]*m//g' "$LOGS/$1" |
-    grep -E -m8 '^\[ERROR\]   [A-Z]|^ +[0-9]+\) |^ +(Error:|Expected|Received|Locator:|> +[0-9]+ \|)|^ *(--- )?FAIL' |
+    grep -aE -m8 '^\[ERROR\]   [A-Z]|^ +[0-9]+\) |^ +(Error:|Expected|Received|Locator:|> +[0-9]+ \|)|^ *(--- )?FAIL' |
     cut -c1-200 | sed "s/^ */$1: /" >&2 || true
 }
 
