@@ -4,6 +4,7 @@ import { jetstreamManager } from '@nats-io/jetstream';
 import { expect, test } from '@playwright/test';
 import { downloadCredential } from '../support/credentials.ts';
 import { client } from '../support/nats.ts';
+import { Repeater } from '../support/repeater.ts';
 import { addresses, useAddresses } from '../support/stack.ts';
 import { type Tenant, tenant } from '../support/tenants.ts';
 import { apply, helm, kubectl, pods, release, startCluster, zoneOf, ZONES } from './kubernetes/cluster.ts';
@@ -17,7 +18,7 @@ import {
   runUntilReady,
   syncPods,
 } from './kubernetes/kubelet.ts';
-import { connectWith, Publishers, Repeater } from './kubernetes/load.ts';
+import { connectWith, Publishers } from './kubernetes/load.ts';
 import { certificate, inHome, once, run } from './kubernetes/machine.ts';
 import { addressOf, BALANCER, HOSTS, makeZones, routeServices, TENANT } from './kubernetes/network.ts';
 import { component, isReady, type Pod, portOf } from './kubernetes/objects.ts';

@@ -14,7 +14,7 @@ export class Tenant {
     readonly context: BrowserContext,
     readonly page: Page,
     readonly account: string,
-    private readonly csrf: string,
+    private csrf: string,
     readonly creds: string,
   ) {}
 
@@ -36,6 +36,10 @@ export class Tenant {
       ...(data ? { data } : {}),
     });
     return read<T>(answer);
+  }
+
+  async renewFormToken(): Promise<void> {
+    this.csrf = (await this.call<{ csrf_token: string }>('GET', '/me')).csrf_token;
   }
 
   /** A connection to the broker with this tenant's credential. */

@@ -1,9 +1,9 @@
-// Publishers and an API caller that go on through failures and remember what was acknowledged.
+// Publishers that go on through failures and remember what was acknowledged.
 import { readFileSync } from 'node:fs';
-import { setTimeout as pause } from 'node:timers/promises';
 import { jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { connect, credsAuthenticator, type NatsConnection } from '@nats-io/transport-node';
 import { expect } from '@playwright/test';
+import { Repeater } from '../../support/repeater.ts';
 import { addresses } from '../../support/stack.ts';
 
 export function connectWith(creds: Uint8Array, name = 'zones'): Promise<NatsConnection> {
@@ -21,50 +21,6 @@ export function connectWith(creds: Uint8Array, name = 'zones'): Promise<NatsConn
     resolve: false,
     ...patience,
   });
-}
-
-/** Repeats a step until it is stopped, and measures the longest time without a success. */
-export class Repeater {
-  successes = 0;
-  /** Successes since the last failure. */
-  streak = 0;
-  longestGapMillis = 0;
-  readonly failures: string[] = [];
-  private stopped = false;
-  private readonly ended: Promise<void>;
-
-  constructor(step: () => Promise<void>, pauseMillis: number) {
-    this.ended = this.repeat(step, pauseMillis);
-  }
-
-  stop(): Promise<void> {
-    this.stopped = true;
-    return this.ended;
-  }
-
-  /** Waits for this many further successes in a row. */
-  async goesOn(count: number, meanwhile: () => Promise<unknown> = () => Promise.resolve()): Promise<void> {
-    const before = this.successes;
-    const progress = () => (Math.min(this.successes - before, this.streak) >= count ? 'goes on' : this.failures.at(-1));
-    await expect.poll(() => meanwhile().then(progress), { timeout: 300_000 }).toBe('goes on');
-  }
-
-  private async repeat(step: () => Promise<void>, pauseMillis: number): Promise<void> {
-    let last = performance.now();
-    while (!this.stopped) {
-      try {
-        await step();
-        this.successes++;
-        this.streak++;
-        this.longestGapMillis = Math.max(this.longestGapMillis, performance.now() - last);
-        last = performance.now();
-      } catch (failure) {
-        this.streak = 0;
-        this.failures.push(String(failure).slice(0, 300));
-      }
-      await pause(pauseMillis);
-    }
-  }
 }
 
 /** Publishers behind the load balancer. Each sends a message again, under the same id, until it is acknowledged. */

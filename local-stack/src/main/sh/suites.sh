@@ -30,8 +30,8 @@ Longer, on request:
   regions   two regions, with the nats CLI and in a browser: open an account to both, revoke, mirror, kill one, promote, return
   terraform the provider with Terraform 1.11 and 1.15, against the API document and against the real stack, with 500
             streams
-  deploy    packages, chart, zones, keys, backup, TLS, upgrade and monitoring with the real tools; needs root.
-            deploy:NAME runs the part deploy/tests/NAME.sh alone
+  deploy    packages, chart, zones, keys, replicas, backup, TLS, upgrade and monitoring with the real tools; needs
+            root. deploy:NAME runs the part deploy/tests/NAME.sh alone
 EOF
 }
 
