@@ -252,6 +252,14 @@ lane() {
   done
 }
 
+# Two builds in one checkout break each other, so a group's build comes first. quick is that build itself. $1: the group.
+build_for_group() {
+  case +$1+ in
+    +"${1%%+*}"+ | *+quick+*) ;;
+    *+wire+* | *+services+* | *+faults+* | *+acceptance+* | *+e2e+* | *+chaos+* | *+shots+* | *+regions+* | *+terraform+* | *+deploy*) build_all ;;
+  esac
+}
+
 # $1: a suite, or several as "one+other+third", which run two at a time in that order. The output of the first is shown as it
 # comes, that of the others at the end.
 run_suite() {
@@ -260,6 +268,8 @@ run_suite() {
   say "=== $1, after $((SECONDS / 60)) min $((SECONDS % 60)) s"
   set +e
   rm -rf "$LOGS"/*.taken
+  # If the build fails, the suites that need it fail too and report it.
+  (set -e; build_for_group "$1")
   lane ${others//+/ } &
   beside=$!
   timed_suite "$first" > >(tee "$LOGS/$first") 2>&1
