@@ -10,6 +10,7 @@ import { type Browser, expect, test } from '@playwright/test';
 import { appCode } from '../support/authenticator.ts';
 import { keycloakPassword, keycloakUrl } from '../support/keycloak.ts';
 import { Repeater } from '../support/repeater.ts';
+import { submitSignIn } from '../support/sign-in-form.ts';
 import { addresses, home, penstock } from '../support/stack.ts';
 import startStack from '../support/start-stack.ts';
 import stopStack from '../support/stop-stack.ts';
@@ -41,7 +42,7 @@ async function restartInTurn(...which: ReplicatedService[]): Promise<void> {
     for (const port of service.replicaPorts) {
       await service.stop(port);
       await service.start(port);
-      await balancer?.uses(port);
+      await balancer?.waitUntilUp(port);
     }
   }
 }
@@ -59,9 +60,7 @@ async function newToken(name: string): Promise<string> {
 async function signInWithCode(browser: Browser, appSecret: string): Promise<void> {
   const page = await browser.newPage();
   await page.goto(`${addresses().console}/auth/login?redirect=/orgs/${org}/sign-in`);
-  await page.locator('input[name=username]').fill(shop.who.email);
-  await page.locator('input[name=password]').fill(shop.who.password);
-  await page.locator('#kc-login').click();
+  await submitSignIn(page, 'penstock', shop.who.email, shop.who.password);
   await page.getByRole('textbox', { name: 'Code' }).fill(appCode(appSecret));
   await page.getByRole('button', { name: 'Verify' }).click();
   await expect(page.getByLabel('Issuer')).toBeVisible();
@@ -73,6 +72,7 @@ test.describe.configure({ mode: 'serial' });
 test.beforeAll(async ({ browser }) => {
   test.setTimeout(900_000);
   startStack();
+  // Cache the addresses while the stack's own processes still run.
   addresses();
   control = await ReplicatedService.replace('control-plane');
   billing = await ReplicatedService.replace('billing');
@@ -83,7 +83,7 @@ test.beforeAll(async ({ browser }) => {
   balancer = new Balancer(services);
   for (const service of services) {
     for (const port of service.replicaPorts) await service.start(port);
-    for (const port of service.replicaPorts) await balancer.uses(port);
+    for (const port of service.replicaPorts) await balancer.waitUntilUp(port);
   }
   await once(receiver.listen(0, '127.0.0.2'), 'listening');
   shop = await tenant(browser, 'shop');
@@ -100,7 +100,7 @@ test.afterAll(() => {
 
 test('a caller that used its rate at one control plane is refused at the other', async () => {
   const [first = 0, second = 0] = control.replicaPorts;
-  // The rate of making credentials is spent before the body is read, so these calls make nothing.
+  // The rate limit applies before the body is validated, so these invalid calls count but create no credential.
   const issue = async (port: number, token: string) => {
     const answer = await fetch(`http://127.0.0.1:${String(port)}/v1/accounts/${shop.account}/credentials`, {
       method: 'POST',
@@ -113,7 +113,7 @@ test('a caller that used its rate at one control plane is refused at the other',
   const [greedy, modest] = [await newToken('greedy'), await newToken('modest')];
   const flood = new Repeater(() => issue(first, greedy).then(), 20);
   try {
-    // One call a second is half the rate, so the second process would never refuse it by itself.
+    // One call a second is half the limit, so the second process would never refuse it by itself.
     await expect.poll(() => issue(second, greedy), { intervals: [1000] }).toBe(429);
     expect(await issue(second, modest)).not.toBe(429);
   } finally {
@@ -134,7 +134,7 @@ test('all shared secrets are changed by rolling restarts, and no call fails', as
   await shop.call('POST', '/me/second-factor/actions/confirm', { code: appCode(app.secret) });
   const token = await newToken('steady');
 
-  // fetch keeps its connections and repeats no call.
+  // fetch reuses connections and does not retry, so every failed call is counted.
   const withToken = (path: string) => async () => {
     const answer = await fetch(`${addresses().api}${path}`, { headers: { Authorization: `Bearer ${token}` } });
     const body = await answer.text();
@@ -190,8 +190,8 @@ test('all shared secrets are changed by rolling restarts, and no call fails', as
           .poll(lastCount, { timeout: 180_000 })
           .toBe('0 needed the alternate session secret, 0 open with neither');
       }
-      // A form token that the old secret made ends with it. The console reads a new one with each page.
-      await shop.renewFormToken();
+      // Removing the old secret invalidates its CSRF tokens. The console fetches a new token on each page load.
+      await shop.renewCsrfToken();
     });
 
     await test.step('the old values are removed', async () => {

@@ -38,7 +38,7 @@ export class Tenant {
     return read<T>(answer);
   }
 
-  async renewFormToken(): Promise<void> {
+  async renewCsrfToken(): Promise<void> {
     this.csrf = (await this.call<{ csrf_token: string }>('GET', '/me')).csrf_token;
   }
 

@@ -5,6 +5,7 @@ import { seriousFindings } from '../support/axe.ts';
 import { certifiedProvider, type CertifiedProvider } from '../support/certified-provider.ts';
 import { companyProvider } from '../support/company-provider.ts';
 import { mailTo } from '../support/mail.ts';
+import { submitSignIn } from '../support/sign-in-form.ts';
 import { addresses } from '../support/stack.ts';
 import { tenant, type Tenant } from '../support/tenants.ts';
 
@@ -43,14 +44,6 @@ async function newBrowser(browser: Browser, path: string): Promise<Page> {
   opened.push(page);
   await page.goto(`${addresses().console}${path}`);
   return page;
-}
-
-/** Fills in the sign-in form of Penstock's realm, or of the company's. */
-async function submit(page: Page, realm: 'penstock' | 'company', name: string, password: string): Promise<void> {
-  await page.waitForURL(new RegExp(`/realms/${realm}[^/]*/(protocol|login-actions)/`));
-  await page.locator('input[name=username]').fill(name);
-  await page.locator('input[name=password]').fill(password);
-  await page.locator('#kc-login').click();
 }
 
 async function inConsole(page: Page): Promise<void> {
@@ -99,18 +92,18 @@ test('an organisation signs in through its own provider, and requires it', async
 
   await test.step('an address that the provider claims opens nothing without the password', async () => {
     const impostor = await newBrowser(browser, `/sso/${org}`);
-    await submit(impostor, 'company', 'impostor', company.password);
-    await submit(impostor, 'penstock', who.email, 'not the password');
+    await submitSignIn(impostor, 'company', 'impostor', company.password);
+    await submitSignIn(impostor, 'penstock', who.email, 'not the password');
     await expect(impostor.getByText('This e-mail and password do not go together.')).toBeVisible();
     expect(await statusOf(impostor, '/me')).toBe(401);
   });
 
   await test.step('the first sign-in links by the password', async () => {
     const first = await newBrowser(browser, `/sso/${org}`);
-    await submit(first, 'company', 'member', company.password);
+    await submitSignIn(first, 'company', 'member', company.password);
     await expect(first.getByText('Enter your Penstock e-mail and password once')).toBeVisible();
     await look(first, 'link');
-    await submit(first, 'penstock', who.email, who.password);
+    await submitSignIn(first, 'penstock', who.email, who.password);
     await inConsole(first);
     expect((await me(first)).sign_in.sso_organization_id).toBe(org);
     expect(await statusOf(first, `/accounts/${owner.account}`)).toBe(200);
@@ -125,11 +118,11 @@ test('an organisation signs in through its own provider, and requires it', async
 
   await test.step('a session by password is led to the provider, and needs no password again', async () => {
     const later = await newBrowser(browser, `/auth/login?redirect=/orgs/${org}/sign-in`);
-    await submit(later, 'penstock', who.email, who.password);
+    await submitSignIn(later, 'penstock', who.email, who.password);
     await expect(later.getByRole('heading', { name: 'requires single sign-on' })).toBeVisible();
     await look(later, 'sso-required');
     await later.getByRole('button', { name: 'Sign in with single sign-on' }).click();
-    await submit(later, 'company', 'member', company.password);
+    await submitSignIn(later, 'company', 'member', company.password);
     await expect(later.getByRole('button', { name: 'Remove provider' })).toBeVisible();
     expect(await statusOf(later, `/orgs/${other.id}`)).toBe(404);
   });
@@ -149,7 +142,7 @@ test('an owner sets up a second factor, requires it, and gets in with a recovery
   await owner.call('PUT', `/orgs/${org}/sign-in-policy`, { require_sso: false, require_second_factor: true });
 
   const next = await newBrowser(browser, `/auth/login?redirect=/orgs/${org}/sign-in`);
-  await submit(next, 'penstock', who.email, who.password);
+  await submitSignIn(next, 'penstock', who.email, who.password);
   await expect(next.getByRole('heading', { name: 'Enter your code' })).toBeVisible();
   await look(next, 'enter-code');
   expect(await statusOf(next, `/accounts/${owner.account}`)).toBe(403);
@@ -176,7 +169,7 @@ test('with a provider other than Keycloak, a link ends with its issuer or its pa
   async function mustLink(password: string): Promise<void> {
     const first = await newBrowser(browser, `/sso/${id}`);
     await expect(first.getByText('Enter your Penstock e-mail and password once')).toBeVisible();
-    await submit(first, 'penstock', member.who.email, password);
+    await submitSignIn(first, 'penstock', member.who.email, password);
     await inConsole(first);
     const later = await newBrowser(browser, `/sso/${id}`);
     await inConsole(later);

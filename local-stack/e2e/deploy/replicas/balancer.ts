@@ -38,7 +38,7 @@ export class Balancer {
   }
 
   /** Waits until a replica has passed its checks and gets connections. */
-  async uses(port: number): Promise<void> {
+  async waitUntilUp(port: number): Promise<void> {
     await expect(async () => {
       const rows = (await text(connect(this.socket).end('show stat\n'))).split('\n');
       expect(rows.find((row) => row.includes(`,p${String(port)},`))).toMatch(/,UP,.*,L7OK,/);

@@ -252,10 +252,10 @@ lane() {
   done
 }
 
-# Two builds in one checkout break each other, so a group's build comes first. quick is that build itself. $1: the group.
+# Builds before parallel suites start, because two Maven builds in one checkout break each other. $1: the suites, as A+B.
 build_for_group() {
   case +$1+ in
-    +"${1%%+*}"+ | *+quick+*) ;;
+    *+quick+*) ;; # quick runs the build itself
     *+wire+* | *+services+* | *+faults+* | *+acceptance+* | *+e2e+* | *+chaos+* | *+shots+* | *+regions+* | *+terraform+* | *+deploy*) build_all ;;
   esac
 }
@@ -269,7 +269,7 @@ run_suite() {
   set +e
   rm -rf "$LOGS"/*.taken
   # If the build fails, the suites that need it fail too and report it.
-  (set -e; build_for_group "$1")
+  [ -z "$others" ] || (set -e; build_for_group "$1")
   lane ${others//+/ } &
   beside=$!
   timed_suite "$first" > >(tee "$LOGS/$first") 2>&1
