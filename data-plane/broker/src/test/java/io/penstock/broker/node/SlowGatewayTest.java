@@ -170,6 +170,6 @@ class SlowGatewayTest {
         link.close();
 
         await("the memory to be free", () -> held("A") == 0);
-        assertThat(east.regions().others()).containsEntry("west", false);
+        await("the loss of west", () -> !east.regions().others().get("west"));
     }
 }
