@@ -3,7 +3,7 @@ import { createHmac, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer, type IncomingHttpHeaders } from 'node:http';
-import type { AddressInfo } from 'node:net';
+import { type AddressInfo, connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { type Browser, expect, test } from '@playwright/test';
@@ -121,6 +121,39 @@ test('a caller that used its rate at one control plane is refused at the other',
   }
 });
 
+/** Sends half a request. The result sends the rest and returns the answer, which is empty if the connection was cut. */
+async function beginRequest(port: number): Promise<() => Promise<string>> {
+  const socket = connect(port, '127.0.0.1');
+  await once(socket, 'connect');
+  socket.write('GET /q/health/live HTTP/1.1\r\nHost: localhost\r\n');
+  const answer = new Promise<string>((resolve) => {
+    socket.once('data', (bytes) => resolve(bytes.toString()));
+    for (const event of ['error', 'close']) socket.on(event, () => resolve(''));
+  });
+  return () => {
+    socket.write('\r\n');
+    return answer.finally(() => socket.destroy());
+  };
+}
+
+test('a process that is shutting down leaves the balancer and finishes its calls', async () => {
+  test.setTimeout(600_000);
+  for (const service of services) {
+    const [port = 0] = service.replicaPorts;
+    const requests = await Promise.all(Array.from({ length: 6 }, () => beginRequest(service.port)));
+    const stopped = service.stop(port);
+    await balancer?.waitUntilOut(port);
+
+    const answers = await Promise.all(requests.map((finish) => finish()));
+    for (const answer of answers) expect.soft(answer, service.name).toMatch(/^HTTP\/1.1 200/);
+    // Only the stopping process tells its callers to reconnect.
+    expect.soft(answers.join(), service.name).toMatch(/connection: close/i);
+    await stopped;
+    await service.start(port);
+    await balancer?.waitUntilUp(port);
+  }
+});
+
 test('all shared secrets are changed by rolling restarts, and no call fails', async ({ browser }) => {
   test.setTimeout(1_800_000);
   const channels = `/orgs/${org}/notification-channels`;
@@ -138,7 +171,7 @@ test('all shared secrets are changed by rolling restarts, and no call fails', as
   const withToken = (path: string) => async () => {
     const answer = await fetch(`${addresses().api}${path}`, { headers: { Authorization: `Bearer ${token}` } });
     const body = await answer.text();
-    if (!answer.ok) throw new Error(`${new Date().toISOString()} ${path}: ${String(answer.status)} ${body}`);
+    if (!answer.ok) throw new Error(`${path}: ${String(answer.status)} ${body}`);
   };
   const callers = [
     withToken(`/accounts/${shop.account}/revocations`),

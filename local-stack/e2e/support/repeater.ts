@@ -38,7 +38,8 @@ export class Repeater {
         last = performance.now();
       } catch (failure) {
         this.streak = 0;
-        this.failures.push(String(failure).slice(0, 300));
+        const cause = failure instanceof Error && failure.cause instanceof Error ? ` (${failure.cause.message})` : '';
+        this.failures.push(`${new Date().toISOString()} ${String(failure).slice(0, 300)}${cause}`);
       }
       await pause(pauseMillis);
     }

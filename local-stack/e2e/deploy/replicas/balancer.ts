@@ -38,10 +38,19 @@ export class Balancer {
   }
 
   /** Waits until a replica has passed its checks and gets connections. */
-  async waitUntilUp(port: number): Promise<void> {
+  waitUntilUp(port: number): Promise<void> {
+    return this.waitForState(port, /,UP,.*,L7OK,/);
+  }
+
+  /** Waits until a replica gets no new connections. */
+  waitUntilOut(port: number): Promise<void> {
+    return this.waitForState(port, /,(NOLB|DOWN),/);
+  }
+
+  private async waitForState(port: number, state: RegExp): Promise<void> {
     await expect(async () => {
       const rows = (await text(connect(this.socket).end('show stat\n'))).split('\n');
-      expect(rows.find((row) => row.includes(`,p${String(port)},`))).toMatch(/,UP,.*,L7OK,/);
+      expect(rows.find((row) => row.includes(`,p${String(port)},`))).toMatch(state);
     }).toPass({ timeout: 60_000, intervals: [250] });
   }
 

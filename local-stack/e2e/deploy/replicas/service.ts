@@ -2,13 +2,15 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseEnv } from 'node:util';
 import { expect } from '@playwright/test';
 import { freePorts } from '../../support/ports.ts';
-import { home, status } from '../../support/stack.ts';
+import { home, root, status } from '../../support/stack.ts';
 
 /** Variables of a service. `undefined` removes one. */
 export type Variables = Record<string, string | undefined>;
 
+const SAMPLE = parseEnv(readFileSync(join(root, 'deploy', 'systemd', 'etc', 'services.env'), 'utf8'));
 const PATIENT = { timeout: 180_000, intervals: [250] };
 
 function ready(port: number): Promise<boolean> {
@@ -18,7 +20,7 @@ function ready(port: number): Promise<boolean> {
   );
 }
 
-/** Two processes of a service in place of the local stack's one, with the same command and variables. */
+/** Two processes that replace the local stack's one, with its command and variables and the sample's shutdown delay. */
 export class ReplicatedService {
   /** The port of the stack's process, which the balancer takes over. */
   readonly port: number;
@@ -43,6 +45,7 @@ export class ReplicatedService {
         .slice(0, -1);
     const variables = Object.fromEntries(read('environ').map((entry) => entry.split(/=(.*)/s, 2))) as Variables;
     const service = new ReplicatedService(name, await freePorts(2), read('cmdline'), variables);
+    service.configure({ QUARKUS_SHUTDOWN_DELAY: SAMPLE.QUARKUS_SHUTDOWN_DELAY });
     process.kill(pid, 'SIGTERM');
     await expect.poll(() => status().services.find((one) => one.name === name)?.pid ?? null, PATIENT).toBeNull();
     return service;

@@ -15,6 +15,8 @@ values:
   QUARKUS_HTTP_HOST: 0.0.0.0
   QUARKUS_HTTP_SSL_PORT: {{ include "penstock.port" . }}
   QUARKUS_HTTP_INSECURE_REQUESTS: disabled
+  {{- /* Requests still arrive until every proxy has learnt that the pod is stopping. */}}
+  QUARKUS_SHUTDOWN_DELAY: 10s
   PENSTOCK_TLS_CA_FILE: {{ include "penstock.caFile" $ }}
   PENSTOCK_TLS_SYSTEM_AUTHORITIES: {{ $.Values.tls.systemAuthorities }}
   PENSTOCK_METRICS_PORT: {{ include "penstock.metricsPort" . }}

@@ -59,10 +59,6 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 10
             failureThreshold: 3
-          lifecycle:
-            # Requests still arrive until every proxy has learnt that the pod is going.
-            preStop:
-              sleep: {seconds: 10}
           resources:
             {{- toYaml $own.resources | nindent 12 }}
           volumeMounts:
