@@ -121,7 +121,7 @@ test('a caller that used its rate at one control plane is refused at the other',
   }
 });
 
-/** Sends half a request. The result sends the rest and returns the answer, which is empty if the connection was cut. */
+/** Sends half a request. The returned function sends the rest and gives the answer, or '' if the connection was cut. */
 async function beginRequest(port: number): Promise<() => Promise<string>> {
   const socket = connect(port, '127.0.0.1');
   await once(socket, 'connect');

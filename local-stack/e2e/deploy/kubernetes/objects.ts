@@ -34,7 +34,7 @@ export interface Container {
   startupProbe?: Probe;
   livenessProbe?: Probe;
   readinessProbe?: Probe;
-  lifecycle?: { preStop: { exec?: { command: string[] } } };
+  lifecycle?: { preStop: { exec: { command: string[] } } };
 }
 
 export interface Projection {
