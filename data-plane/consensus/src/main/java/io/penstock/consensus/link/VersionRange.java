@@ -13,8 +13,11 @@ public record VersionRange(int lowest, int highest) {
     /** From this version on, nodes know the records of mirrors, sources, schedules, counters and dead letters. */
     public static final int SOURCING = 3;
 
+    /** From this version on, nodes know the balancer's records, incremental snapshots and paged manifests. */
+    public static final int BALANCING = 4;
+
     /** What this release supports. */
-    public static final VersionRange SUPPORTED = new VersionRange(FIRST, SOURCING);
+    public static final VersionRange SUPPORTED = new VersionRange(FIRST, BALANCING);
 
     public VersionRange {
         if (lowest < FIRST || highest < lowest || highest > 255) {
