@@ -2,7 +2,7 @@
 # Sourced by ./penstock: rolling upgrades of a cluster under load, and services of two releases on one database.
 
 FIRST_RELEASE=096f7c5
-PREVIOUS_RELEASE=4077d8c4
+PREVIOUS_RELEASE=8a3009fa
 
 # Builds a commit of this repository into the cache, once. $1: the commit; $2: the Maven modules.
 build_release() {

@@ -18,9 +18,9 @@ import (
 
 // The tests of this file need no stack. See docs/internals/release-fixtures.md.
 
-func released(t *testing.T, name string) []byte {
+func released(t *testing.T, release, name string) []byte {
 	t.Helper()
-	content, err := os.ReadFile(filepath.Join("..", "..", "fixtures", "096f7c5", name))
+	content, err := os.ReadFile(filepath.Join("..", "..", "fixtures", release, name))
 	if err == nil && strings.HasSuffix(name, ".gz") {
 		var unzipped *gzip.Reader
 		if unzipped, err = gzip.NewReader(bytes.NewReader(content)); err == nil {
@@ -34,10 +34,10 @@ func released(t *testing.T, name string) []byte {
 }
 
 // recordedAPI repeats the answers of the released API. ReleasedStackTest checks that the present API still gives them.
-func recordedAPI(t *testing.T) *httptest.Server {
+func recordedAPI(t *testing.T, release string) *httptest.Server {
 	t.Helper()
 	answers := map[string]json.RawMessage{}
-	for line := range bytes.Lines(released(t, "api.jsonl")) {
+	for line := range bytes.Lines(released(t, release, "api.jsonl")) {
 		var recorded struct {
 			Path   string          `json:"path"`
 			Answer json.RawMessage `json:"answer"`
@@ -62,14 +62,20 @@ func recordedAPI(t *testing.T) *httptest.Server {
 }
 
 func TestReleasedStateAndSchema(t *testing.T) {
+	for _, release := range []string{"096f7c5", "8a3009f"} {
+		t.Run(release, func(t *testing.T) { checkStateAndSchema(t, release) })
+	}
+}
+
+func checkStateAndSchema(t *testing.T, release string) {
 	f := workIn(t, "")
-	must(t, os.WriteFile(filepath.Join(f.path, "main.tf"), released(t, "main.tf"), 0o600))
-	must(t, os.WriteFile(f.stateFile(), released(t, "terraform.tfstate.gz"), 0o600))
-	f.env = append(f.env, "PENSTOCK_ENDPOINT="+recordedAPI(t).URL, "PENSTOCK_TOKEN=pst_sat_recorded", "PENSTOCK_ORG=", "PENSTOCK_PROJECT=")
+	must(t, os.WriteFile(filepath.Join(f.path, "main.tf"), released(t, release, "main.tf"), 0o600))
+	must(t, os.WriteFile(f.stateFile(), released(t, release, "terraform.tfstate.gz"), 0o600))
+	f.env = append(f.env, "PENSTOCK_ENDPOINT="+recordedAPI(t, release).URL, "PENSTOCK_TOKEN=pst_sat_recorded", "PENSTOCK_ORG=", "PENSTOCK_PROJECT=")
 	f.mustHaveNoChanges()
 
 	var old map[string]any
-	must(t, json.Unmarshal(released(t, "provider-schema.json.gz"), &old))
+	must(t, json.Unmarshal(released(t, release, "provider-schema.json.gz"), &old))
 	var shown struct {
 		Providers map[string]map[string]any `json:"provider_schemas"`
 	}

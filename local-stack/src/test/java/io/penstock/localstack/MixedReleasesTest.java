@@ -35,7 +35,7 @@ class MixedReleasesTest {
     void thePreviousReleaseServesAndRestartsOnTheMigratedDatabases() throws Exception {
         String previous = System.getProperty("penstock.previous");
         assertThat(previous).as("-Dpenstock.previous").isNotNull();
-        tenant = TestingStack.unpackRelease(folder);
+        tenant = TestingStack.unpackRelease(TestingStack.LAST_RELEASE, folder);
         try (TestingStack running = new TestingStack(folder)) {
             Stack stack = running.stack;
             Stack old = new Stack(Path.of(previous), stack.home(), stack.ports(), stack.secrets());
@@ -69,14 +69,13 @@ class MixedReleasesTest {
         }
     }
 
-    /** The previous release lacks this default, so docs/operations/upgrade.md tells operators to set it. */
+    /** Six services share the machine, so a start may wait long for a connection. */
     private static Service tolerant(Service service) {
         return new TestingStack.Variant(
                 service.name(),
                 service,
                 spec -> {
                     Map<String, String> variables = new HashMap<>(spec.environment());
-                    variables.put("QUARKUS_FLYWAY_IGNORE_FUTURE_MIGRATIONS", "true");
                     variables.put("QUARKUS_DATASOURCE_JDBC_ACQUISITION_TIMEOUT", "60s");
                     return new ProcessSpec(spec.command(), spec.folder(), variables);
                 },

@@ -24,14 +24,17 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Starts the present programs on the databases, key files, resolver folder and store that a release wrote:
@@ -40,21 +43,28 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("e2e")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @SuppressWarnings("try") // Closing a jnats connection may throw InterruptedException.
+@ParameterizedClass
+@ValueSource(strings = {TestingStack.FIRST_RELEASE, TestingStack.LAST_RELEASE})
 class ReleasedStackTest {
     /** Fields that move without a tenant's change: with the clock, or when the present version sends claims again. */
     private static final Set<String> TRANSIENT =
             Set.of("etag", "sync", "cluster", "last_used_at", "last_active", "_nats.ver", "_nats.level");
 
     @TempDir
-    private static Path folder;
+    private static Path homes;
 
+    private static Path folder;
     private static TestingStack running;
     private static Stack stack;
     private static JsonNode tenant;
 
-    @BeforeAll
-    static void start() throws Exception {
-        tenant = TestingStack.unpackRelease(folder);
+    @Parameter
+    private String release;
+
+    @BeforeParameterizedClassInvocation
+    static void start(String release) throws Exception {
+        folder = Files.createDirectory(homes.resolve(release));
+        tenant = TestingStack.unpackRelease(release, folder);
         running = new TestingStack(folder);
         stack = running.stack;
         running.loadRelease(folder);
@@ -64,7 +74,7 @@ class ReleasedStackTest {
         }
     }
 
-    @AfterAll
+    @AfterParameterizedClassInvocation
     static void stop() {
         running.close();
     }
@@ -72,13 +82,15 @@ class ReleasedStackTest {
     @Test
     @Order(1) // Before a credential is issued, which changes the user.
     void theApiShowsEveryObjectAsTheReleaseDid() throws Exception {
-        List<String> lines = Files.readAllLines(FIXTURES.resolve("api.jsonl"));
+        List<String> lines = Files.readAllLines(FIXTURES.resolve(release).resolve("api.jsonl"));
         assertThat(lines).hasSizeGreaterThan(20);
         List<String> differences = new ArrayList<>();
+        String leafUrl = "nats-leaf://localhost:"
+                + stack.defaultRegion().nodes().getFirst().leaf();
         for (String line : lines) {
-            JsonNode recorded = JSON.readTree(line);
+            JsonNode recorded = JSON.readTree(line.replaceAll("nats-leaf://localhost:\\d+", leafUrl));
             String path = recorded.path("path").asText();
-            if (path.equals("/v1/principal")) {
+            if (release.equals(TestingStack.FIRST_RELEASE) && path.equals("/v1/principal")) {
                 // An owner's token with the scope * holds every permission, also those added since.
                 ((ArrayNode) recorded.at("/answer/organizations/0/permissions"))
                         .add("billing:read")

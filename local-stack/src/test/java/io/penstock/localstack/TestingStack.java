@@ -27,7 +27,9 @@ import java.util.function.UnaryOperator;
 /** A stack on random ports whose services a test starts one by one. */
 final class TestingStack implements AutoCloseable {
     static final Path CHECKOUT = Path.of("").toAbsolutePath().getParent();
-    static final Path FIXTURES = CHECKOUT.resolve("fixtures/096f7c5");
+    static final Path FIXTURES = CHECKOUT.resolve("fixtures");
+    static final String FIRST_RELEASE = "096f7c5";
+    static final String LAST_RELEASE = "8a3009f";
     static final ObjectMapper JSON = new ObjectMapper();
     static final Duration PATIENCE = Duration.ofMinutes(1);
 
@@ -40,9 +42,10 @@ final class TestingStack implements AutoCloseable {
         starter = new Starter(stack, new StackState(stack.ports(), new LinkedHashMap<>()), System.out);
     }
 
-    /** Unpacks the home that the first release wrote, and returns its tenant's ids and API token. */
-    static JsonNode unpackRelease(Path folder) throws IOException, InterruptedException {
-        String archive = FIXTURES.resolve("stack-test-keys.tar.gz").toString();
+    /** Unpacks the home that a release wrote, and returns its tenant's ids and API token. */
+    static JsonNode unpackRelease(String release, Path folder) throws IOException, InterruptedException {
+        String archive =
+                FIXTURES.resolve(release).resolve("stack-test-keys.tar.gz").toString();
         assertThat(new ProcessBuilder("tar", "-xzf", archive, "-C", folder.toString())
                         .start()
                         .waitFor())
@@ -53,7 +56,11 @@ final class TestingStack implements AutoCloseable {
     /** Starts PostgreSQL with the dumps that {@link #unpackRelease} left in the folder. */
     void loadRelease(Path folder) throws IOException, SQLException {
         start(stack.service("postgres"));
-        for (String database : List.of("account_service", "control_plane")) {
+        for (String database : List.of("account_service", "control_plane", "billing")) {
+            if (!Files.exists(folder.resolve(database + ".sql"))) {
+                // The first release has no billing.
+                continue;
+            }
             // The stack has made the control plane's schema already.
             String dump = Files.readString(folder.resolve(database + ".sql"));
             execute(database, dump.replace("CREATE SCHEMA ", "CREATE SCHEMA IF NOT EXISTS "));

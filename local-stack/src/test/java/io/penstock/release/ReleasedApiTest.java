@@ -10,26 +10,27 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.GZIPInputStream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A client of the released OpenAPI document works with the present one: docs/internals/release-fixtures.md. */
 class ReleasedApiTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private static JsonNode released() throws IOException {
+    private static JsonNode released(String release) throws IOException {
         try (InputStream in =
-                new GZIPInputStream(Files.newInputStream(Path.of("../fixtures/096f7c5/openapi.json.gz")))) {
+                new GZIPInputStream(Files.newInputStream(Path.of("../fixtures", release, "openapi.json.gz")))) {
             return JSON.readTree(in);
         }
     }
 
-    @Test
-    void nothingIsRemovedRetypedOrNewlyRequired() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"096f7c5", "8a3009f"})
+    void nothingIsRemovedRetypedOrNewlyRequired(String release) throws IOException {
         JsonNode present = JSON.readTree(
                 Path.of("../control-plane/src/main/openapi/openapi.json").toFile());
-        assertThat(ApiBreaks.between(released(), present)).isEmpty();
+        assertThat(ApiBreaks.between(released(release), present)).isEmpty();
     }
 
     /** Each row sets one field of the released document, or removes it where it gives no value. */
@@ -46,13 +47,13 @@ class ReleasedApiTest {
             /paths/~1v1~1principal/get | parameters | [{"in":"query","name":"x","required":true}] | query x: newly required
             """)
     void findsABreak(String pointer, String field, String value, String expected) throws IOException {
-        JsonNode changed = released();
+        JsonNode changed = released("096f7c5");
         ObjectNode parent = (ObjectNode) changed.at(pointer);
         if (value == null) {
             parent.remove(field);
         } else {
             parent.set(field, JSON.readTree(value));
         }
-        assertThat(ApiBreaks.between(released(), changed)).anyMatch(found -> found.contains(expected));
+        assertThat(ApiBreaks.between(released("096f7c5"), changed)).anyMatch(found -> found.contains(expected));
     }
 }

@@ -22,65 +22,98 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
 /** Opens the stores and the backup that a release wrote and compares them with its answers: docs/internals/release-fixtures.md. */
 @Tag("wire")
 @SuppressWarnings("try") // Closing a jnats connection may throw InterruptedException.
 class ReleasedStoresWireTest {
-    private static final Path FIXTURES = Path.of("../../fixtures/096f7c5").toAbsolutePath();
+    private static final String FIRST_RELEASE = "096f7c5";
+    static final List<String> RELEASES = List.of(FIRST_RELEASE, "8a3009f");
+    static final List<String> WITH_REGIONS = RELEASES.subList(1, RELEASES.size());
+    private static final Path FIXTURES = Path.of("../../fixtures").toAbsolutePath();
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration ATTEMPT = Duration.ofSeconds(5);
 
     /** Fields that describe the running server or the present moment, not what is stored. */
     private static final Set<String> TRANSIENT =
-            Set.of("ts", "cluster", "last_active", "pause_remaining", "_nats.ver", "_nats.level");
+            Set.of("ts", "cluster", "active", "last_active", "pause_remaining", "_nats.ver", "_nats.level");
 
     @TempDir
     private Path directory;
 
-    @Test
-    void opensTheStoreOfOneNode() throws Exception {
-        try (TestingNode node = startOn("store-single", "");
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void opensTheStoreOfOneNode(String release) throws Exception {
+        try (TestingNode node = startOn(release + "/store-single", "");
                 Connection client = connect(node)) {
-            assertRecordedAnswers(client, "store-single", "");
+            assertRecordedAnswers(client, release + "/store-single", "");
             assertSealedSegments(client);
+            assertFeaturesGoOn(client, release);
             assertWorkGoesOn(client);
         }
     }
 
-    @Test
-    void opensAnEncryptedStore() throws Exception {
-        try (TestingNode node = startOn("store-encrypted", "key: \"test-key-not-a-secret\"");
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void opensAnEncryptedStore(String release) throws Exception {
+        try (TestingNode node = startOn(release + "/store-encrypted", "key: \"test-key-not-a-secret\"");
                 Connection client = connect(node)) {
-            assertRecordedAnswers(client, "store-encrypted", "");
+            assertRecordedAnswers(client, release + "/store-encrypted", "");
+            assertFeaturesGoOn(client, release);
             assertWorkGoesOn(client);
         }
     }
 
-    @Test
-    void opensTheStoresOfACluster() throws Exception {
-        unpack("store-cluster", directory);
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void opensTheStoresOfACluster(String release) throws Exception {
+        unpack(release + "/store-cluster", directory);
         try (TestingNodes nodes = new TestingNodes(directory, 3, null, null)) {
             nodes.startAll();
             try (Connection client = connect(nodes.node(0))) {
-                assertRecordedAnswers(client, "store-cluster", "");
+                assertRecordedAnswers(client, release + "/store-cluster", "");
                 nodes.awaitWhole(0, "ORDERS", 3);
+                assertFeaturesGoOn(client, release);
                 assertWorkGoesOn(client);
             }
         }
     }
 
-    @Test
-    void restoresABackup() throws Exception {
-        Path backup = unpack("backup", directory.resolve("backup"));
+    @ParameterizedTest
+    @FieldSource("WITH_REGIONS")
+    void opensTheStoresOfTwoRegions(String release) throws Exception {
+        unpack(release + "/store-regions", directory);
+        List<Integer> ports = TestingPorts.free(2);
+        String gateway =
+                "gateway { name: %s, listen: '127.0.0.1:%d', gateways: [{ name: %s, url: 'nats://127.0.0.1:%d' }] }";
+        try (TestingNode east = start("n0", "", gateway.formatted("east", ports.get(0), "west", ports.get(1)));
+                Connection client = connect(east)) {
+            // The west is still away, so these names come from the east's store.
+            awaitAnswer(
+                    client,
+                    "$JS.API.STREAM.NAMES",
+                    "",
+                    answer -> assertThat(answer.path("streams").toString()).contains("MIRROR", "SOURCED"));
+            try (TestingNode _ = start("n1", "", gateway.formatted("west", ports.get(1), "east", ports.get(0)))) {
+                assertRecordedAnswers(client, release + "/store-regions", "");
+                assertCopiesGoOn(client);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void restoresABackup(String release) throws Exception {
+        Path backup = unpack(release + "/backup", directory.resolve("backup"));
         try (TestingNodes nodes = new TestingNodes(directory, 1, null, null)) {
             nodes.start(0, false);
             try (Connection client = connect(nodes.node(0))) {
                 TestingNodes.Output restored = nodes.user(0, "stream", "restore", backup.toString(), "--no-progress");
                 assertThat(restored.code()).as(restored.text()).isZero();
-                assertRecordedAnswers(client, "store-single", ".ORDERS", "created");
+                assertRecordedAnswers(client, release + "/store-single", ".ORDERS", "created");
                 assertWorkGoesOn(client);
             }
         }
@@ -119,6 +152,10 @@ class ReleasedStoresWireTest {
                             now.path(field.getKey()),
                             ignored,
                             differences));
+        } else if (old.isArray() && now.isArray() && old.size() == now.size()) {
+            for (int i = 0; i < old.size(); i++) {
+                compare(at + "/" + i, old.get(i), now.get(i), ignored, differences);
+            }
         } else if (!old.equals(now)) {
             differences.add(at + " was " + old + " and is " + now);
         }
@@ -139,6 +176,39 @@ class ReleasedStoresWireTest {
                                 .isTrue());
             }
         }
+    }
+
+    /** Copies, counters and dead letters continue where they were. The first release has none. */
+    private static void assertFeaturesGoOn(Connection client, String release) {
+        if (release.equals(FIRST_RELEASE)) {
+            return;
+        }
+        assertCopiesGoOn(client);
+        publish(client, "COUNTS", new Headers().add("Nats-Msg-Id", "new").add("Nats-Incr", "+2"));
+        awaitMessage(client, "COUNTS", 2, "{\"val\":\"7\"}");
+        awaitAnswer(
+                client,
+                "$JS.API.STREAM.CREATE.UNCLAIMED",
+                "{\"name\":\"UNCLAIMED\"}",
+                answer -> assertThat(answer.has("config")).isTrue());
+        awaitMessage(client, "UNCLAIMED", 1, "event 1");
+    }
+
+    /** A copy that had lost its position would store an old event as its fourth message. */
+    private static void assertCopiesGoOn(Connection client) {
+        assertThat(publish(client, "events.c", new Headers().add("Nats-Msg-Id", "new")))
+                .isEqualTo(4);
+        awaitMessage(client, "MIRROR", 4, "");
+        awaitMessage(client, "SOURCED", 4, "");
+    }
+
+    private static void awaitMessage(Connection client, String stream, int sequence, String payload) {
+        awaitAnswer(client, "$JS.API.STREAM.MSG.GET." + stream, "{\"seq\":" + sequence + "}", answer -> {
+            assertThat(answer.at("/message/seq").asInt()).as("%s", answer).isEqualTo(sequence);
+            assertThat(Base64.getDecoder().decode(answer.at("/message/data").asText()))
+                    .asString(UTF_8)
+                    .isEqualTo(payload);
+        });
     }
 
     /** ORDERS ends at 8, and its consumer `worker` has 2 and 4 pending: see fixtures/make/stores.sh. */
@@ -169,10 +239,14 @@ class ReleasedStoresWireTest {
 
     /** The sequence that a message with this id has in ORDERS. */
     private static long publish(Connection client, String id) {
-        return Awaitility.await("an acknowledgement of " + id)
+        return publish(client, "orders.0", new Headers().add("Nats-Msg-Id", id));
+    }
+
+    private static long publish(Connection client, String subject, Headers headers) {
+        return Awaitility.await("an acknowledgement on " + subject)
                 .atMost(TestingNodes.PATIENCE)
                 .until(
-                        () -> json(client.request("orders.0", new Headers().add("Nats-Msg-Id", id), null, ATTEMPT))
+                        () -> json(client.request(subject, headers, null, ATTEMPT))
                                 .path("seq")
                                 .asLong(),
                         sequence -> sequence > 0);
@@ -192,16 +266,22 @@ class ReleasedStoresWireTest {
 
     private TestingNode startOn(String store, String key) throws IOException, InterruptedException {
         unpack(store, directory);
-        Path file = directory.resolve("node.conf");
+        return start("n0", key, "");
+    }
+
+    private TestingNode start(String name, String key, String more) throws IOException {
+        Path home = directory.resolve(name);
+        Path file = home.resolve("node.conf");
         Files.writeString(file, """
-                server_name: n0
+                server_name: %s
                 listen: "127.0.0.1:-1"
                 jetstream { store_dir: "%s", max_file: 1G
                   %s
                 }
                 accounts { A { jetstream: enabled, users: [ { user: a, password: a } ] } }
-                """.formatted(directory.resolve("n0/store"), key));
-        return TestingNode.start(directory, "-c", file.toString());
+                %s
+                """.formatted(name, home.resolve("store"), key, more));
+        return TestingNode.start(home, "-c", file.toString());
     }
 
     private static Connection connect(TestingNode node) throws IOException, InterruptedException {
