@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
         subcommands = {
             CoreCommand.class,
             JetStreamCommand.class,
+            LargeStreamCommand.class,
             ClusterCommand.class,
             EdgeCommand.class,
             ShapesCommand.class,

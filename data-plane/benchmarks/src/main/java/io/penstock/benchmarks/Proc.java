@@ -41,8 +41,22 @@ final class Proc {
         }
     }
 
+    /** Bytes that the process has read with system calls, also from the page cache and from sockets. */
+    static long readChars(long pid) throws IOException {
+        return field(pid, "io", "rchar:");
+    }
+
+    /** The same for writes. */
+    static long writtenChars(long pid) throws IOException {
+        return field(pid, "io", "wchar:");
+    }
+
     private static long status(long pid, String key) throws IOException {
-        for (String line : Files.readAllLines(Path.of("/proc/" + pid + "/status"))) {
+        return field(pid, "status", key);
+    }
+
+    private static long field(long pid, String file, String key) throws IOException {
+        for (String line : Files.readAllLines(Path.of("/proc/" + pid, file))) {
             if (line.startsWith(key)) {
                 return Long.parseLong(line.replaceAll("\\D", ""));
             }

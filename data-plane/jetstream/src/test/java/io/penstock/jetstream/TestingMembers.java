@@ -2,6 +2,7 @@ package io.penstock.jetstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.storage.cache.IndexMemory;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.JetStreamLimits;
@@ -43,7 +44,8 @@ import java.util.function.BiConsumer;
 /** Nodes that form a cluster by themselves, with one account, the system account and clients; in virtual time. */
 final class TestingMembers {
     static final long SECOND = 1_000_000_000L;
-    private static final StoreOptions SMALL = new StoreOptions(4096, 300, 600, 3000, 4, 6);
+    private static final StoreOptions SMALL =
+            new StoreOptions(4096, 300, 600, new IndexMemory(3000, 4096, 128 << 10, Runnable::run, Runnable::run), 4, 6);
 
     /** What each node may carry: bytes in files and in memory, -1 for any; replicated assets, 0 for any. */
     record NodeLimits(long storage, long memory, int haAssets) {

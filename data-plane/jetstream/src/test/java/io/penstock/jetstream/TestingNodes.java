@@ -1,5 +1,6 @@
 package io.penstock.jetstream;
 
+import io.penstock.storage.cache.IndexMemory;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.consensus.Checkpointed;
@@ -53,7 +54,8 @@ final class TestingNodes {
     static final String GROUP = "S-R3F-1";
     static final String OTHER = "S-R3F-2";
     static final long SECOND = 1_000_000_000L;
-    private static final StoreOptions SMALL = new StoreOptions(4096, 300, 600, 3000, 4, 6);
+    private static final StoreOptions SMALL =
+            new StoreOptions(4096, 300, 600, new IndexMemory(3000, 4096, 128 << 10, Runnable::run, Runnable::run), 4, 6);
 
     /** One node's present life. */
     final class Node {

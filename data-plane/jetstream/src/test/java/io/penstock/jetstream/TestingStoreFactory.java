@@ -218,6 +218,11 @@ final class TestingStoreFactory implements StoreFactory {
         }
 
         @Override
+        public long pendingWithoutScan(SubjectFilter filter, long fromSequence) {
+            return store.pendingWithoutScan(filter, fromSequence);
+        }
+
+        @Override
         public long sequenceAt(long timestampNanos) {
             return store.sequenceAt(timestampNanos);
         }

@@ -166,6 +166,11 @@ public interface StreamStore extends AutoCloseable {
      */
     long pending(SubjectFilter filter, long fromSequence, long toSequence, boolean lastPerSubject);
 
+    /**
+     * How many messages from a sequence on match, or -1 when only a scan can tell. Replicas differ in when they answer -1.
+     */
+    long pendingWithoutScan(SubjectFilter filter, long fromSequence);
+
     /** The first sequence whose message was stored at or after this time; last + 1 when there is none. */
     long sequenceAt(long timestampNanos);
 

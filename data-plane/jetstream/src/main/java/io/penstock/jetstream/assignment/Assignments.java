@@ -43,6 +43,11 @@ public interface Assignments {
         return false;
     }
 
+    /** Whether the cluster version is 4 or later, so that every node reads manifests in chunks. */
+    default boolean readsChunkedManifests() {
+        return false;
+    }
+
     /**
      * Asks whoever leads the metadata how far it is.
      *

@@ -92,6 +92,11 @@ final class AssignmentView implements Assignments {
     }
 
     @Override
+    public boolean readsChunkedManifests() {
+        return state.clusterVersion() >= VersionRange.BALANCING;
+    }
+
+    @Override
     public long origin() {
         return state.origin() == 0 ? Long.MAX_VALUE : state.origin();
     }

@@ -234,6 +234,11 @@ public final class GroupHost {
         return context.clustered();
     }
 
+    /** Whether stores may write manifests in chunks: on a node alone, or once the whole cluster is upgraded. */
+    public boolean mayChunkManifests() {
+        return !clustered() || (assignments != null && assignments.readsChunkedManifests());
+    }
+
     // --- on the loop ----------------------------------------------------------------------------------------------
 
     /** Null on a node alone. */

@@ -107,6 +107,7 @@ public final class PlacementGroups implements GroupHosting {
         hosted.copies(new GroupCopies(
                 hosted.context(), host.hosts().groups(), stores.transfer(), parts, PlacementGroups::background));
         damage.of(hosted);
+        stores.chunkManifestsWhen(host::mayChunkManifests);
         groups.put(group, new Open(log, stores, checkpointer));
         LOG.info("takes part in group {}", group);
         hosted.start();

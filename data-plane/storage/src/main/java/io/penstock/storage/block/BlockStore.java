@@ -261,6 +261,11 @@ public abstract class BlockStore implements StreamStore {
     }
 
     @Override
+    public long pendingWithoutScan(SubjectFilter filter, long from) {
+        return misses(from, last) ? 0 : search.countWithoutScan(filter, Math.max(from, first), last);
+    }
+
+    @Override
     public long sequenceAt(long timestampNanos) {
         long found = blocks.atTime(timestampNanos);
         return found == 0 ? last + 1 : found;

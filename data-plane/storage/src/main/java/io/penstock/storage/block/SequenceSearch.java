@@ -230,14 +230,27 @@ final class SequenceSearch {
         if (held == 0 || (filter.isAll() && !lastOnly)) {
             return held;
         }
-        long[] sum = {0};
         long entries = subjects.size() <= held ? 2 * held : held / MESSAGES_PER_ENTRY;
+        long known = countBySubjects(filter, from, to, lastOnly, entries);
+        return known >= 0 ? known : scanCount(matcher.of(filter), from, to, lastOnly);
+    }
+
+    /** How many messages of a range match; -1 when a few entries of the subject index do not tell. */
+    long countWithoutScan(SubjectFilter filter, long from, long to) {
+        if (filter.isAll()) {
+            return blocks.liveBetween(from, to);
+        }
+        return countBySubjects(filter, from, to, false, ENTRIES_ASKED);
+    }
+
+    private long countBySubjects(SubjectFilter filter, long from, long to, boolean lastOnly, long entries) {
+        long[] sum = {0};
         String rest = subjects.page(filter, "", null, entries, subject -> {
             long known = knownCount(subject, from, to, lastOnly);
             sum[0] += known;
             return known >= 0;
         });
-        return rest == null ? sum[0] : scanCount(matcher.of(filter), from, to, lastOnly);
+        return rest == null ? sum[0] : -1;
     }
 
     /** The subject's messages in a range; -1 when only a scan can tell. */

@@ -1,18 +1,53 @@
 package io.penstock.storage.file;
 
+import io.penstock.storage.ReadFailedException;
+import io.penstock.storage.block.Block;
 import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.segment.BlockIndex;
 import io.penstock.storage.segment.Manifest;
+import io.penstock.storage.segment.PagedIndex;
+import io.penstock.storage.segment.SegmentFiles;
 import io.penstock.storage.segment.SegmentIndex;
 import java.io.EOFException;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
 
 /** Brings blocks back from a manifest and their index files. */
 final class BlockLoader {
+    /** A start checks the lengths of this many of the newest segments. Reads and the scrub check the others. */
+    private static final int MAX_LENGTH_CHECKS = 64;
+
     private BlockLoader() {}
 
-    /** A block as the manifest has it, without its index; the open segment's file is cut to its length. */
-    static FileBlock restore(FileStreamStore store, Manifest.BlockEntry entry) throws IOException {
+    /** Adds a manifest's blocks to a store, without reading their index files. {@code files} lists its directory. */
+    static void restoreAll(FileStreamStore store, List<Manifest.BlockEntry> entries, Set<String> files)
+            throws IOException {
+        int left = entries.size();
+        for (Manifest.BlockEntry entry : entries) {
+            FileBlock block = restore(store, entry);
+            if (!files.contains(entry.segmentName())) {
+                store.context.events.damaged(
+                        block.path.toString(), 0, "the file is missing; " + block.live + " messages");
+                block.sealed = true;
+            } else if (!block.sealed) {
+                reopen(store.context, block);
+            } else if (left <= MAX_LENGTH_CHECKS) {
+                checkLength(store.context, block);
+            }
+            left--;
+            block.index(null);
+            store.restored(block);
+            if (entry.index().length > 0) {
+                useEmbeddedIndex(store, block, entry.index());
+            } else if (!files.contains(SegmentFiles.indexName(block.id))) {
+                reloadIndex(store, block);
+            }
+        }
+    }
+
+    private static FileBlock restore(FileStreamStore store, Manifest.BlockEntry entry) {
         StoreContext context = store.context;
         FileBlock block = new FileBlock(store, context, store.directory, entry.id(), entry.base(), entry.isPacked());
         block.last = entry.last();
@@ -28,14 +63,6 @@ final class BlockLoader {
         block.sealed = entry.sealed();
         block.indexed = entry.sealed();
         block.deleted = entry.deleted();
-        if (!context.disk.exists(block.path)) {
-            context.events.damaged(block.path.toString(), 0, "the file is missing; " + block.live + " messages");
-            block.sealed = true;
-        } else if (!block.sealed) {
-            reopen(context, block);
-        } else {
-            checkLength(context, block);
-        }
         return block;
     }
 
@@ -71,27 +98,75 @@ final class BlockLoader {
         block.tail = new TailBuffer(context.options.tailBytes(), block.length);
     }
 
-    /** Gives a block the index in its file, which is verified whole; false when that is missing or damaged. */
-    static boolean useIndexFile(FileStreamStore store, FileBlock block, byte[] bytes) {
-        boolean sound = BlockIndex.isIndexOf(bytes, store.incarnation, block.id, block.count);
-        if (sound) {
-            block.index(block.paged(bytes));
+    /** Gives a block its index at the first use. */
+    static void loadIndex(FileStreamStore store, FileBlock block) {
+        PagedIndex index = block.prefetchedIndex;
+        try {
+            index = index != null ? index : block.readIndex();
+        } catch (IOException e) {
+            throw store.readFailures.failed(block, ReadFailures.INDEX, e);
         }
-        return sound;
+        if (index == null || index.hasUnknownSubjects()) {
+            reloadIndex(store, block);
+        } else {
+            block.index(index);
+            loaded(store, block, index);
+        }
     }
 
-    /** Gives a block the index that the manifest holds; false when that is damaged. */
-    static boolean useEmbeddedIndex(FileStreamStore store, FileBlock block, byte[] bytes) {
+    /** Verifies the index file of a sealed block and rebuilds it when it is damaged; answers a copy in memory. */
+    static BlockIndex reloadIndex(FileStreamStore store, FileBlock block) {
+        try {
+            byte[] encoded = SegmentFiles.readOrNull(store.context.disk, block.indexPath);
+            BlockIndex index = BlockIndex.decode(encoded, store.incarnation, block.id, block.count);
+            if (index == null) {
+                store.requireDirectory();
+                index = rebuildIndex(store, block);
+            } else {
+                block.index(block.paged(encoded));
+            }
+            loaded(store, block, index);
+            return index;
+        } catch (IOException e) {
+            throw store.readFailures.failed(block, ReadFailures.INDEX, e);
+        }
+    }
+
+    /** Rebuilds those of a store's index files that are among {@code damaged}. */
+    static void repairIndexes(FileStreamStore store, Set<Path> damaged) {
+        for (Block each : store.blocks) {
+            if (each instanceof FileBlock block && block.sealed && damaged.contains(block.indexPath)) {
+                try {
+                    reloadIndex(store, block);
+                } catch (ReadFailedException e) {
+                    // The store reports the failed read and repeats it; the checkpoint does not depend on it.
+                }
+            }
+        }
+    }
+
+    private static void useEmbeddedIndex(FileStreamStore store, FileBlock block, byte[] bytes) throws IOException {
         BlockIndex index = BlockIndex.decode(bytes, store.incarnation, block.id, block.count);
-        if (index != null) {
+        if (index == null) {
+            index = rebuildIndex(store, block);
+        } else {
             block.index(index);
             block.indexed = false;
         }
-        return index != null;
+        loaded(store, block, index);
     }
 
-    /** Makes a block's index anew from its records. A checkpoint has to follow. */
-    static BlockIndex rebuildIndex(FileStreamStore store, FileBlock block) throws IOException {
+    private static void loaded(FileStreamStore store, FileBlock block, SegmentIndex index) {
+        if (holdsUnknownSubject(block, index)) {
+            store.invalidateSubjects();
+        }
+        store.blocks.recount(block);
+        store.readFailures.succeeded(block, ReadFailures.INDEX);
+    }
+
+    /** Rebuilds a block's index from its records. The next checkpoint makes it durable. */
+    private static BlockIndex rebuildIndex(FileStreamStore store, FileBlock block) throws IOException {
+        store.touch();
         store.context.events.damaged(
                 block.indexPath.toString(), 0, "the index cannot be read; made anew from the records");
         BlockIndex index = BlockScan.scan(store, block);
@@ -104,7 +179,7 @@ final class BlockLoader {
     }
 
     /** Whether a message is held whose subject is unknown, so that a stored subject index may disagree with the block. */
-    static boolean holdsUnknownSubject(FileBlock block, SegmentIndex index) {
+    private static boolean holdsUnknownSubject(FileBlock block, SegmentIndex index) {
         if (!index.hasUnknownSubjects()) {
             return false;
         }

@@ -7,6 +7,7 @@ import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.segment.BlockIndex;
 import io.penstock.storage.segment.PackedOutput;
 import io.penstock.storage.segment.RecordFormat;
+import io.penstock.storage.segment.SegmentFiles;
 import io.penstock.storage.segment.SegmentOutput;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -70,8 +71,7 @@ final class Compaction {
         long bytesLeft = segmentBytes;
         for (Block block : store.blocks) {
             FileBlock file = (FileBlock) block;
-            boolean small =
-                    file.length < segmentBytes / 4 && file.index().encodedBytes() < FileBlock.MOST_INDEX_BYTES / 4;
+            boolean small = file.length < segmentBytes / 4 && file.indexBytes() < FileBlock.MOST_INDEX_BYTES / 4;
             boolean candidate = file.sealed && file.indexed && (isSparse(file) || small);
             boolean fits = candidate && run.takes(file, bytesLeft);
             if (fits && !run.indexTakes(file)) {
@@ -116,7 +116,7 @@ final class Compaction {
         }
 
         private static long liveIndexBytes(FileBlock block) {
-            return (long) block.index().encodedBytes() * block.live / Math.max(1, block.count);
+            return (long) block.indexBytes() * block.live / Math.max(1, block.count);
         }
 
         void add(FileBlock block) {
@@ -147,7 +147,7 @@ final class Compaction {
                 store.compresses());
         for (FileBlock block : run) {
             block.erasedMeanwhile = new LongList();
-            BlockIndex inMemory = block.index() instanceof BlockIndex index ? index.snapshot() : null;
+            BlockIndex inMemory = block.loadedIndex() instanceof BlockIndex index ? index.snapshot() : null;
             sources.add(new Source(block, block.count, block.shareDeleted(), inMemory));
         }
         return new Compaction(store, sources, target);
@@ -183,7 +183,7 @@ final class Compaction {
     }
 
     private BlockIndex readIndex(Source source) throws IOException {
-        byte[] encoded = store.context.disk.readAll(source.block.indexPath);
+        byte[] encoded = SegmentFiles.readOrNull(store.context.disk, source.block.indexPath);
         return BlockIndex.decode(encoded, store.incarnation, source.block.id, source.count);
     }
 

@@ -16,13 +16,15 @@ public final class CopiedSubjects {
     public static void build(StoreContext shared, Path directory, Manifest manifest) throws IOException {
         long messages =
                 manifest.blocks().stream().mapToLong(Manifest.BlockEntry::live).sum();
-        if (messages * SUBJECT_BYTES <= shared.memory.tables().mostBytes() + shared.memory.ownTableBytes()) {
+        boolean fitsInMemory =
+                messages * SUBJECT_BYTES <= shared.memory.tables().mostBytes() + shared.memory.ownTableBytes();
+        if (fitsInMemory && !shared.options.storesSubjects(manifest.blocks().size(), messages)) {
             return;
         }
         StoreContext context = new StoreContext(shared.disk, shared.options, shared.memory, shared.events);
         try (FileStreamStore store = new FileStreamStore(
                 context, directory, manifest.account(), manifest.stream(), manifest.incarnation(), new Nowhere())) {
-            store.restore(manifest, false);
+            store.restore(manifest, null, false);
             store.writeSubjects();
         } catch (StorageException e) {
             throw new IOException("cannot index the subjects of " + directory + ": " + e.getMessage(), e);

@@ -62,8 +62,14 @@ final class FileBlock extends Block {
     /** Bytes in the file. */
     int flushed;
 
-    /** In memory until its file is written. */
+    /** In memory until its file is written; null until the first use of a restored block. */
     private SegmentIndex index = new BlockIndex();
+
+    /** The index as a {@link Prefetch} verified it, until the loop takes it over. */
+    volatile PagedIndex prefetchedIndex;
+
+    /** Size of the index file while that is not loaded; 0 until somebody asks. */
+    private int indexFileBytes;
 
     private long numbering = NUMBERINGS.incrementAndGet();
 
@@ -118,14 +124,46 @@ final class FileBlock extends Block {
         length = header.length;
     }
 
+    /** The index, whose file is verified at the first use. */
     SegmentIndex index() {
+        if (index == null) {
+            BlockLoader.loadIndex(store, this);
+        }
         return index;
     }
 
-    /** Takes another index of the same records. */
+    /** The index, or null when that would read its file. */
+    SegmentIndex loadedIndex() {
+        return index == null && prefetchedIndex == null ? null : index();
+    }
+
+    /** Size of the encoded index, without loading it. */
+    int indexBytes() {
+        if (index != null) {
+            return index.encodedBytes();
+        }
+        if (indexFileBytes == 0) {
+            try (DiskFile file = context.disk.openRead(indexPath)) {
+                indexFileBytes = (int) file.size();
+            } catch (IOException e) {
+                // The first use of the index, or the scrub, reports the error.
+                return MOST_INDEX_BYTES;
+            }
+        }
+        return indexFileBytes;
+    }
+
+    /** Reads and verifies the index file; null when it is missing or damaged. Any thread. */
+    PagedIndex readIndex() throws IOException {
+        byte[] encoded = SegmentFiles.readOrNull(context.disk, indexPath);
+        return BlockIndex.isIndexOf(encoded, store.incarnation, id, count) ? paged(encoded) : null;
+    }
+
+    /** Takes another index of the same records; with null, the index file is loaded at its first use. */
     void index(SegmentIndex replacement) {
         releaseIndex();
         index = replacement;
+        prefetchedIndex = null;
         numbering = NUMBERINGS.incrementAndGet();
     }
 
@@ -259,7 +297,7 @@ final class FileBlock extends Block {
 
     private int location(int ordinal) {
         try {
-            return index.location(ordinal);
+            return index().location(ordinal);
         } catch (UnreadableIndexException e) {
             return recover(e).location(ordinal);
         }
@@ -268,7 +306,7 @@ final class FileBlock extends Block {
     @Override
     protected int deltaAt(int ordinal) {
         try {
-            return index.delta(ordinal);
+            return index().delta(ordinal);
         } catch (UnreadableIndexException e) {
             return recover(e).delta(ordinal);
         }
@@ -277,7 +315,7 @@ final class FileBlock extends Block {
     @Override
     protected int ceilingOf(int delta) {
         try {
-            return index.ceiling(delta);
+            return index().ceiling(delta);
         } catch (UnreadableIndexException e) {
             return recover(e).ceiling(delta);
         }
@@ -286,7 +324,7 @@ final class FileBlock extends Block {
     @Override
     public int subjectNumber(int ordinal) {
         try {
-            return index.subjectNumber(ordinal);
+            return index().subjectNumber(ordinal);
         } catch (UnreadableIndexException e) {
             return recover(e).subjectNumber(ordinal);
         }
@@ -295,7 +333,7 @@ final class FileBlock extends Block {
     @Override
     public int subjectNumbers(int ordinal, int[] target) {
         try {
-            return index.subjectNumbers(ordinal, target);
+            return index().subjectNumbers(ordinal, target);
         } catch (UnreadableIndexException e) {
             return recover(e).subjectNumbers(ordinal, target);
         }
@@ -304,7 +342,7 @@ final class FileBlock extends Block {
     @Override
     public String subjectAt(int ordinal) {
         try {
-            return index.subject(ordinal);
+            return index().subject(ordinal);
         } catch (UnreadableIndexException e) {
             return recover(e).subject(ordinal);
         }
@@ -313,7 +351,7 @@ final class FileBlock extends Block {
     @Override
     public boolean hasSubject(int ordinal, String name) {
         try {
-            return index.hasSubject(ordinal, name);
+            return index().hasSubject(ordinal, name);
         } catch (UnreadableIndexException e) {
             return recover(e).hasSubject(ordinal, name);
         }
@@ -336,7 +374,7 @@ final class FileBlock extends Block {
 
     /** Verifies the whole index file, and rebuilds it when it is damaged. */
     BlockIndex reloadIndex() {
-        return store.reloadIndex(this);
+        return BlockLoader.reloadIndex(store, this);
     }
 
     private int position(int ordinal) {
@@ -516,6 +554,6 @@ final class FileBlock extends Block {
 
     @Override
     protected long ownBytes() {
-        return OBJECT_BYTES + index.memoryBytes() + (tail == null ? 0 : tail.memoryBytes());
+        return OBJECT_BYTES + (index == null ? 0 : index.memoryBytes()) + (tail == null ? 0 : tail.memoryBytes());
     }
 }

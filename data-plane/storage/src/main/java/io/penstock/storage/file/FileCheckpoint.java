@@ -39,6 +39,7 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
 
     private final FileStreamStore store;
     private final StoreContext context;
+    private final boolean mayChunk;
     private final List<Frozen> frozen = new ArrayList<>();
     private final List<FileBlock> forcing = new ArrayList<>();
     private List<Compaction> compactions = List.of();
@@ -59,6 +60,7 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
     FileCheckpoint(FileStreamStore store) {
         this.store = store;
         this.context = store.context;
+        this.mayChunk = context.chunkedManifests.getAsBoolean();
     }
 
     /** Loop: takes a block as it is now. */
@@ -161,12 +163,7 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
             compaction.run();
         }
         subjects.write();
-        byte[][] manifest = head.with(attachment.get(), entries).encodeParts();
-        context.disk.writeForced(store.directory.resolve(Manifest.COPY + Manifest.TEMPORARY), manifest);
-        context.disk.writeForced(store.directory.resolve(Manifest.NAME + Manifest.TEMPORARY), manifest);
-        rename(Manifest.COPY);
-        rename(Manifest.NAME);
-        context.disk.forceDirectory(store.directory);
+        store.manifests.write(head.with(attachment.get(), entries), mayChunk);
         store.checkpointIndex = head.appliedIndex();
         store.home.checkpointed(store);
         store.obsolete.delete(context.disk, gone);
@@ -214,10 +211,6 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
         try (DiskFile file = context.disk.openRead(path)) {
             file.force();
         }
-    }
-
-    private void rename(String name) throws IOException {
-        context.disk.rename(store.directory.resolve(name + Manifest.TEMPORARY), store.directory.resolve(name));
     }
 
     /** Loop, once {@link #write} has ended or will never run: takes over what it did. */

@@ -6,8 +6,9 @@ import io.penstock.storage.ReadFailedException;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.block.Block;
 import io.penstock.storage.block.BlockStore;
-import io.penstock.storage.segment.BlockIndex;
+import io.penstock.storage.segment.ChunkTable;
 import io.penstock.storage.segment.Manifest;
+import io.penstock.storage.segment.ManifestWriter;
 import io.penstock.storage.segment.RecordFormat;
 import io.penstock.storage.subject.FrozenSubjects;
 import io.penstock.storage.subject.RunFiles;
@@ -15,7 +16,9 @@ import io.penstock.storage.subject.RunList;
 import io.penstock.storage.subject.SubjectLevels;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
@@ -55,6 +58,7 @@ public final class FileStreamStore extends BlockStore {
     final Home home;
     final ReadFailures readFailures = new ReadFailures();
     final ObsoleteFiles obsolete = new ObsoleteFiles();
+    final ManifestWriter manifests;
 
     /** The segment written to, null before the first record. */
     private FileBlock active;
@@ -99,11 +103,18 @@ public final class FileStreamStore extends BlockStore {
         this.stream = stream;
         this.incarnation = incarnation;
         this.home = home;
+        this.manifests = new ManifestWriter(context.disk, directory, context.options.chunkBytes());
         this.flushAt = context.options.flushBytes();
     }
 
-    /** Takes over what a manifest says; the files behind it are opened when they are asked for. */
-    public void restore(Manifest manifest, boolean heal) throws IOException {
+    /**
+     * Takes over what a manifest says; the files behind it are opened when they are asked for.
+     *
+     * @param chunks where the manifest's chunks are; null when it has none or they must be written again
+     */
+    public void restore(Manifest manifest, ChunkTable chunks, boolean heal) throws IOException {
+        Set<String> files = new HashSet<>(context.disk.list(directory));
+        manifests.restore(chunks, files);
         generation = manifest.generation();
         nextBlock = manifest.nextBlock();
         attachment = manifest.attachment();
@@ -114,9 +125,7 @@ public final class FileStreamStore extends BlockStore {
             touch();
         }
         try {
-            for (Manifest.BlockEntry entry : manifest.blocks()) {
-                restoreBlock(entry);
-            }
+            BlockLoader.restoreAll(this, manifest.blocks(), files);
             first = messages == 0 ? last + 1 : blocks.nextLive(0);
             subjects.restore(stamp(checkpointIndex));
         } catch (IOException | RuntimeException e) {
@@ -127,57 +136,35 @@ public final class FileStreamStore extends BlockStore {
 
     /** Makes the subject index durable for the checkpoint that the store was opened from; nothing has changed since. */
     void writeSubjects() throws IOException {
-        subjects.freeze(stamp(checkpointIndex)).write();
+        if (subjects.needsCheckpoint(true)) {
+            subjects.freeze(stamp(checkpointIndex), true).write();
+        }
     }
 
     private RunList.Stamp stamp(long appliedIndex) {
         return new RunList.Stamp(incarnation, generation, appliedIndex, last, messages);
     }
 
-    private void restoreBlock(Manifest.BlockEntry entry) throws IOException {
-        FileBlock block = BlockLoader.restore(this, entry);
+    private boolean storesSubjects() {
+        return context.options.storesSubjects(blocks.size(), messages);
+    }
+
+    /** Adds a block of the manifest that the store is opened from. */
+    void restored(FileBlock block) {
         blocks.add(block);
         messages += block.live;
         bytes += block.liveBytes;
         context.usedBytes.add(block.fileBytes());
-        boolean sound = entry.index().length > 0
-                ? BlockLoader.useEmbeddedIndex(this, block, entry.index())
-                : BlockLoader.useIndexFile(this, block, context.disk.readAll(block.indexPath));
-        if (!sound) {
-            BlockLoader.rebuildIndex(this, block);
-        }
-        if (!sound || block.erasing) {
+        if (block.erasing) {
             touch();
-        }
-        if (BlockLoader.holdsUnknownSubject(block, block.index())) {
-            subjects.invalidate();
         }
         if (!block.sealed) {
             active = block;
         }
     }
 
-    /** Verifies the index file of a sealed block and rebuilds it when it is damaged; answers a copy in memory. */
-    BlockIndex reloadIndex(FileBlock block) {
-        try {
-            byte[] encoded = context.disk.readAll(block.indexPath);
-            BlockIndex index = BlockIndex.decode(encoded, incarnation, block.id, block.count);
-            if (index == null) {
-                requireDirectory();
-                index = BlockLoader.rebuildIndex(this, block);
-                touch();
-                if (BlockLoader.holdsUnknownSubject(block, index)) {
-                    subjects.invalidate();
-                }
-            } else {
-                block.index(block.paged(encoded));
-            }
-            blocks.recount(block);
-            readFailures.succeeded(block, ReadFailures.INDEX);
-            return index;
-        } catch (IOException e) {
-            throw readFailures.failed(block, ReadFailures.INDEX, e);
-        }
+    void invalidateSubjects() {
+        subjects.invalidate();
     }
 
     @Override
@@ -347,7 +334,8 @@ public final class FileStreamStore extends BlockStore {
     public boolean dirty() {
         return super.dirty()
                 || packingLeft
-                || subjects.needsCheckpoint()
+                || subjects.needsCheckpoint(storesSubjects())
+                || context.damagedFiles.anyIn(directory)
                 || (checkpoint != null && (checkpoint.unfinished() || checkpoint.needsSettling()));
     }
 
@@ -359,6 +347,12 @@ public final class FileStreamStore extends BlockStore {
     @Override
     public Checkpoint beginCheckpoint(long appliedIndex, Supplier<byte[]> newAttachment) {
         settleCheckpoint();
+        Set<Path> damaged = context.damagedFiles.take(directory);
+        if (!damaged.isEmpty()) {
+            touch();
+            manifests.rewriteAll();
+            BlockLoader.repairIndexes(this, damaged);
+        }
         FileCheckpoint next = new FileCheckpoint(this);
         generation++;
         for (Block block : blocks) {
@@ -372,7 +366,7 @@ public final class FileStreamStore extends BlockStore {
             next.freeze((FileBlock) block);
             blocks.recount(block);
         }
-        FrozenSubjects frozenSubjects = subjects.freeze(stamp(appliedIndex));
+        FrozenSubjects frozenSubjects = subjects.freeze(stamp(appliedIndex), storesSubjects());
         obsolete.add(frozenSubjects.obsolete());
         List<Compaction> compactions = Compaction.choose(this);
         Packing packing = Packing.choose(this, compactions);
@@ -543,6 +537,7 @@ public final class FileStreamStore extends BlockStore {
 
     private void releaseBlocks() {
         closed = true;
+        context.damagedFiles.take(directory);
         subjects.close();
         chargeActive(0);
         for (Block block : blocks) {

@@ -11,7 +11,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Reads a message and the window behind it, with the index pages that lead there. Made on the loop and run by any thread,
- * with files of its own. It verifies and reports nothing: the loop does when it loads the message.
+ * with files of its own. It reports no damage: the loop does when it loads the message.
  */
 final class Prefetch implements Runnable {
     /** Windows read for a consumer that reads in order: each change of thread costs it more than the read. */
@@ -19,12 +19,14 @@ final class Prefetch implements Runnable {
 
     private final StoreContext context;
     private final FileBlock block;
-    private final SegmentIndex index;
     private final int delta;
     private final int count;
     private final int flushed;
     private final int version;
     private final int windows;
+
+    /** Null until this task has loaded an index that was not used before. */
+    private SegmentIndex index;
 
     /** Null until a page of the index has to be read. */
     private DiskFile indexFile;
@@ -37,7 +39,8 @@ final class Prefetch implements Runnable {
         this.flushed = block.flushed;
         this.version = block.version;
         this.windows = ReadWindows.isReadInOrder(block) ? WINDOWS_IN_ORDER : 1;
-        this.index = switch (block.index()) {
+        this.index = switch (block.loadedIndex()) {
+            case null -> null;
             case BlockIndex inMemory -> inMemory.snapshot();
             case PagedIndex paged -> paged.readingFrom(this::indexFile);
         };
@@ -49,7 +52,8 @@ final class Prefetch implements Runnable {
             return null;
         }
         int delta = (int) (sequence - block.base);
-        if (!(block.index() instanceof PagedIndex paged) || paged.isCached(delta)) {
+        SegmentIndex index = block.loadedIndex();
+        if (index instanceof BlockIndex || (index instanceof PagedIndex paged && paged.isCached(delta))) {
             int ordinal = block.liveOrdinal(sequence);
             if (ordinal < 0 || block.isInMemory(ordinal)) {
                 return null;
@@ -82,6 +86,14 @@ final class Prefetch implements Runnable {
     }
 
     private void read() throws IOException {
+        if (index == null) {
+            PagedIndex loaded = block.readIndex();
+            if (loaded == null) {
+                return;
+            }
+            block.prefetchedIndex = loaded;
+            index = loaded.readingFrom(this::indexFile);
+        }
         int ordinal = index.ceiling(delta);
         if (position(ordinal) >= flushed) {
             return;

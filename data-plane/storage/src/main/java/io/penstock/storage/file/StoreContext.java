@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 
 /** What the file stores of one loop share. */
 public final class StoreContext {
@@ -20,6 +21,10 @@ public final class StoreContext {
     final ReadWindows windows;
     final IndexMemory memory;
     public final LongAdder usedBytes = new LongAdder();
+    public final DamagedFiles damagedFiles = new DamagedFiles();
+
+    /** Whether large manifests may be written in chunks. Asked on the loop. */
+    public BooleanSupplier chunkedManifests = () -> false;
 
     /** Bytes of segments chosen to be compressed since the last round of checkpoints ended. Any thread. */
     public final AtomicLong packedInRound = new AtomicLong();

@@ -22,6 +22,7 @@ import java.util.zip.CRC32C;
  * </pre>
  *
  * <p>Version 2 is written when a segment is compressed, so that a server that knows version 1 leaves such a stream alone.
+ * A large manifest is stored in chunks; see {@link ChunkTable}.
  *
  * @param generation rises with each checkpoint
  * @param nextBlock number of the next segment
@@ -40,7 +41,7 @@ public record Manifest(
     public static final String NAME = "manifest";
     public static final String COPY = "manifest.copy";
     public static final String TEMPORARY = ".new";
-    private static final int MAGIC = 0x4e414d50;
+    static final int MAGIC = 0x4e414d50;
     private static final int VERSION = 1;
     private static final int VERSION_PACKED = 2;
     private static final int SEALED = 1;

@@ -3,6 +3,7 @@ package io.penstock.storage.segment;
 import io.penstock.storage.StorageListener;
 import io.penstock.storage.disk.Disk;
 import io.penstock.storage.disk.DiskFile;
+import java.io.EOFException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -47,6 +48,15 @@ public final class SegmentFiles {
 
     private static boolean packed(Path path) {
         return path.toString().endsWith(PACKED);
+    }
+
+    /** Reads a whole file; null when it is missing or its encryption header is damaged. */
+    public static byte[] readOrNull(Disk disk, Path path) throws IOException {
+        try {
+            return disk.readAll(path);
+        } catch (NoSuchFileException | EOFException e) {
+            return null;
+        }
     }
 
     /** Opens a segment for reading; the answer is for one thread. */

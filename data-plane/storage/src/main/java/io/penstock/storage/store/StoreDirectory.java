@@ -18,7 +18,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 
 /**
@@ -48,6 +50,9 @@ public final class StoreDirectory implements StoreFactory {
     private final AtomicLong trashNumber = new AtomicLong();
     private final StoreTransfer transfer;
     private final Roster roster;
+
+    /** Large manifests that were read for a listing, until their streams are opened. */
+    private final Map<Path, ManifestFile> listed = new ConcurrentHashMap<>();
 
     /** Guarded by itself: directories with names that are not durable yet. */
     private final Set<Path> unforced = new HashSet<>();
@@ -81,6 +86,15 @@ public final class StoreDirectory implements StoreFactory {
             throw new StorageException("cannot open " + root + ": " + e.getMessage(), e);
         }
         return directory;
+    }
+
+    /**
+     * Lets checkpoints write large manifests in chunks, which earlier releases cannot read. Called before a stream is opened.
+     *
+     * @param allowed asked on the loop at each checkpoint
+     */
+    public void chunkManifestsWhen(BooleanSupplier allowed) {
+        context.chunkedManifests = allowed;
     }
 
     @Override
@@ -205,9 +219,12 @@ public final class StoreDirectory implements StoreFactory {
     /** What a directory holds; null when it has no checkpoint. */
     private StoredStream look(Path path) {
         try {
-            ManifestFile file = ManifestFile.read(context, path);
+            ManifestFile file = ManifestFile.read(context, path, listed.remove(path));
             if (file == null) {
                 return null;
+            }
+            if (file.chunks() != null && !open.containsKey(path)) {
+                listed.put(path, file);
             }
             Manifest manifest = file.manifest();
             return new StoredStream(
@@ -264,7 +281,7 @@ public final class StoreDirectory implements StoreFactory {
             throw new StorageException("stream " + stream.stream() + " is open already");
         }
         try {
-            ManifestFile file = ManifestFile.read(context, path);
+            ManifestFile file = ManifestFile.read(context, path, listed.remove(path));
             if (file == null) {
                 throw new StorageException("no checkpoint in " + path);
             }
@@ -272,7 +289,7 @@ public final class StoreDirectory implements StoreFactory {
             StoreFiles.removeLeftovers(context, path, manifest);
             FileStreamStore store = new FileStreamStore(
                     context, path, manifest.account(), manifest.stream(), manifest.incarnation(), new Home());
-            store.restore(manifest, file.copyDamaged());
+            store.restore(manifest, file.chunks(), file.copyDamaged());
             open.put(path, store);
             roster.add(path, () -> true);
             return store;
@@ -328,6 +345,7 @@ public final class StoreDirectory implements StoreFactory {
     private void move(Path from, Path to) throws IOException {
         disk.createDirectories(to.getParent());
         disk.rename(from, to);
+        listed.remove(from);
         synchronized (unforced) {
             unforced.add(from.getParent());
             unforced.add(to.getParent());

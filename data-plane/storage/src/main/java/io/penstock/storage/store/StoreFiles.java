@@ -2,6 +2,7 @@ package io.penstock.storage.store;
 
 import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.file.StoreContext;
+import io.penstock.storage.segment.ChunkTable;
 import io.penstock.storage.segment.Manifest;
 import io.penstock.storage.segment.SegmentFiles;
 import io.penstock.storage.subject.RunFiles;
@@ -29,8 +30,8 @@ final class StoreFiles {
             known.add(SegmentFiles.indexName(block.id()));
         }
         for (String name : context.disk.list(directory)) {
-            // The subject index decides about its own files.
-            if (!known.contains(name) && !RunFiles.isOne(name)) {
+            // The subject index and the manifest writer decide about their own files.
+            if (!known.contains(name) && !RunFiles.isOne(name) && !ChunkTable.isChunkFile(name)) {
                 removeLeftover(context, directory.resolve(name));
             }
         }
@@ -41,6 +42,7 @@ final class StoreFiles {
         String name = path.getFileName().toString();
         boolean ours = SegmentFiles.isOne(name)
                 || RunFiles.isOne(name)
+                || ChunkTable.isChunkFile(name)
                 || name.equals(Manifest.NAME + Manifest.TEMPORARY)
                 || name.equals(Manifest.COPY + Manifest.TEMPORARY);
         if (ours && !context.disk.isDirectory(path)) {

@@ -2,7 +2,9 @@ package io.penstock.storage.store;
 
 import io.penstock.storage.CorruptRecordException;
 import io.penstock.storage.file.StoreContext;
+import io.penstock.storage.segment.BlockIndex;
 import io.penstock.storage.segment.Manifest;
+import io.penstock.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -44,7 +46,23 @@ final class StoreScrub {
     private void stream(Path directory, Manifest manifest) throws IOException {
         for (Manifest.BlockEntry block : manifest.blocks()) {
             verify(directory, manifest, block);
+            verifyIndex(directory, manifest, block);
             read.accept(block.length());
+        }
+    }
+
+    /** A store reads an index only when it needs it, which may be never. */
+    private void verifyIndex(Path directory, Manifest manifest, Manifest.BlockEntry block) throws IOException {
+        if (block.index().length > 0) {
+            return;
+        }
+        Path path = directory.resolve(SegmentFiles.indexName(block.id()));
+        byte[] bytes = SegmentFiles.readOrNull(context.disk, path);
+        if (!BlockIndex.isIndexOf(bytes, manifest.incarnation(), block.id(), block.count())
+                && context.disk.exists(directory.resolve(block.segmentName()))) {
+            damaged++;
+            context.events.damaged(path.toString(), 0, "the index cannot be read, found by a scrub");
+            context.damagedFiles.add(path);
         }
     }
 

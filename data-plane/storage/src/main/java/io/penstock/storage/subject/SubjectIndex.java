@@ -381,19 +381,21 @@ public final class SubjectIndex {
     }
 
     /** Whether a checkpoint has work to do for the index although no message has changed. Only for a file stream. */
-    public boolean needsCheckpoint() {
-        return levels.needsCheckpoint() || budget().mustRelease(charged);
+    public boolean needsCheckpoint(boolean stored) {
+        return levels.needsCheckpoint()
+                || budget().mustRelease(charged)
+                || (stored && !hasLevels() && table.hasChanges());
     }
 
-    /** Freezes the index of a file stream. One that has stayed in memory so far gets no files. */
-    public FrozenSubjects freeze(RunList.Stamp stamp) {
+    /** Freezes the index of a file stream. One that has stayed in memory gets files only with {@code stored}. */
+    public FrozenSubjects freeze(RunList.Stamp stamp, boolean stored) {
         advanceMerges();
         if (state == State.INVALID) {
             levels.clear();
             replaceTable();
         }
         charge();
-        if (budget().mustRelease(charged) || (hasLevels() && table.hasChanges())) {
+        if (budget().mustRelease(charged) || ((stored || hasLevels()) && table.hasChanges())) {
             spill();
         }
         return levels.freeze(stamp, size);

@@ -214,6 +214,7 @@ final class StoreModel {
         assertThat(store.pending(filter, at, false))
                 .as("pending %s from %d", filter, at)
                 .isEqualTo(behind.size());
+        assertThat(store.pendingWithoutScan(filter, at)).isIn(-1L, (long) behind.size());
         assertThat(store.pending(filter, at, true))
                 .as("pending last %s from %d", filter, at)
                 .isEqualTo(lastPerSubject(filter, last).stream()

@@ -48,14 +48,20 @@ class StreamStoreModelTest {
     private final TestingIndexThreads threads = new TestingIndexThreads();
     private final Random schedule = new Random(0);
     private boolean sawRuns;
+    private boolean sawChunks;
 
     private final StorageMetrics metrics = new StorageMetrics();
 
     private StoreDirectory open(TestingDisk disk) {
         sawRuns |= disk.files().stream().anyMatch(path -> path.toString().endsWith(".runs"));
+        sawChunks |= !TestingKeys.chunkFiles(disk).isEmpty();
         threads.forget();
-        StoreOptions options = paged ? new StoreOptions(4096, 300, 600, threads.tinyMemory(), 4, 6) : SMALL;
-        return StoreDirectory.open(kind.over(disk, ROOT), ROOT, options, metrics);
+        StoreOptions options = paged
+                ? new StoreOptions(4096, 300, 600, threads.tinyMemory(), 4, 6)
+                : new StoreOptions(4096, 300, 600, threads.memory(3000), 2, 6);
+        StoreDirectory directory = StoreDirectory.open(kind.over(disk, ROOT), ROOT, options, metrics);
+        directory.chunkManifestsWhen(() -> schedule.nextInt(10) > 0);
+        return directory;
     }
 
     private StoreOperation nextOperation(Random random) {
@@ -98,7 +104,8 @@ class StreamStoreModelTest {
             described(seed, () -> runFile(at));
         }
         assertThat(metrics.damagedCount()).isZero();
-        assertThat(sawRuns).isEqualTo(paged);
+        assertThat(sawRuns).isTrue();
+        assertThat(sawChunks).isTrue();
     }
 
     private void runFile(long seed) {
@@ -131,6 +138,7 @@ class StreamStoreModelTest {
                 assertNoLeftovers(disk, (FileStreamStore) store);
                 assertThat(disk.files().stream().filter(path -> path.toString().endsWith(".runs")))
                         .hasSizeLessThan(2);
+                assertThat(TestingKeys.chunkFiles(disk)).hasSizeLessThan(3);
                 store.close();
                 disk = disk.processDeath();
                 directory = open(disk);
@@ -150,7 +158,7 @@ class StreamStoreModelTest {
             write(checkpoint);
             return true;
         }
-        int[] callsLeft = {random.nextInt(12)};
+        int[] callsLeft = {random.nextInt(random.nextBoolean() ? 12 : 80)};
         disk.failWith((operation, path) -> {
             if (callsLeft[0]-- == 0) {
                 throw new IOException("No space left on device");
@@ -205,14 +213,15 @@ class StreamStoreModelTest {
     void isItsLastCheckpointWhenThePowerGoesAtAnyMoment() {
         // Compressed, each kind takes half of them.
         int step = compressed ? 2 : 1;
-        // Runs take many more calls to the disk.
+        // Chunks take more calls to the disk, and tiny pages many more.
         int stretch = paged ? 3 : 1;
         for (int crash = kind == TestingDisk.Kind.PLAIN ? 1 : step; crash < 400; crash += step * stretch) {
-            long at = (long) crash * stretch;
+            long at = (long) crash * Math.max(2, stretch);
             described(crash, () -> crashAndReplay(at));
         }
         assertThat(metrics.damagedCount()).isZero();
-        assertThat(sawRuns).isEqualTo(paged);
+        assertThat(sawRuns).isTrue();
+        assertThat(sawChunks).isTrue();
     }
 
     private void crashAndReplay(long crash) {

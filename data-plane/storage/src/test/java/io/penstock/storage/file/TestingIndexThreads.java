@@ -20,6 +20,10 @@ final class TestingIndexThreads implements Executor {
         return new IndexMemory(2400, 32, 256, this, this);
     }
 
+    IndexMemory memory(long bytes) {
+        return new IndexMemory(bytes, 4096, 128 << 10, this, this);
+    }
+
     /** Runs none, one or several tasks, in any order. */
     void runSome(Random random) {
         while (!waiting.isEmpty() && random.nextBoolean()) {

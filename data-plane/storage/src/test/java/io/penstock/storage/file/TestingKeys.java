@@ -6,6 +6,7 @@ import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.disk.TestingDisk;
+import io.penstock.storage.segment.ChunkTable;
 import io.penstock.storage.store.StoreDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,6 +31,12 @@ final class TestingKeys {
     static List<Path> files(TestingDisk disk, String suffix) {
         return disk.files().stream()
                 .filter(path -> path.toString().endsWith(suffix))
+                .toList();
+    }
+
+    static List<Path> chunkFiles(TestingDisk disk) {
+        return disk.files().stream()
+                .filter(path -> ChunkTable.isChunkFile(path.getFileName().toString()))
                 .toList();
     }
 

@@ -20,6 +20,9 @@ public final class PendingCount {
     /** {@link #count} covers the messages up to this sequence. */
     private long countedTo = NOT_BEGUN;
 
+    /** Whether the subject index alone could not tell the count. */
+    private boolean scanning;
+
     PendingCount(StreamStore store) {
         this.store = store;
     }
@@ -62,6 +65,7 @@ public final class PendingCount {
     public boolean advance(ConsumerState consumer, Allowance allowance) {
         if (countedTo == NOT_BEGUN) {
             count = 0;
+            scanning = false;
             countedTo = consumer.deliveredStream();
         }
         while (countedTo != COMPLETE && allowance.remains()) {
@@ -78,8 +82,19 @@ public final class PendingCount {
     }
 
     private void countSlice(SubjectFilter filter, long from, Allowance allowance) {
-        long to = Scans.sliceEnd(store, filter, from, allowance);
-        count += store.pending(filter, from, to, false);
+        boolean oneSubject = Scans.isOneSubject(filter);
+        boolean longScan = !scanning && store.state().lastSequence() - from >= allowance.scannable();
+        long known = filter.isAll() || oneSubject || longScan ? store.pendingWithoutScan(filter, from) : -1;
+        if (known >= 0) {
+            allowance.scanned(filter.isAll() || oneSubject ? 0 : allowance.scannable());
+            count += known;
+            countedTo = COMPLETE;
+            return;
+        }
+        scanning = true;
+        long start = oneSubject ? Math.max(from, store.nextSequence(filter, from)) : from;
+        long to = Scans.scanEnd(store, start, allowance);
+        count += store.pending(filter, start, to, false);
         countedTo = to;
     }
 

@@ -10,10 +10,19 @@ final class Scans {
 
     /** The end of the slice that begins at {@code from}, {@link Long#MAX_VALUE} for the last; charges the allowance. */
     static long sliceEnd(StreamStore store, SubjectFilter filter, long from, Allowance allowance) {
-        if (filter.isAll() || (filter.isLiteral() && filter.patterns().size() == 1)) {
+        if (filter.isAll() || isOneSubject(filter)) {
             // The store answers from its indexes.
             return Long.MAX_VALUE;
         }
+        return scanEnd(store, from, allowance);
+    }
+
+    static boolean isOneSubject(SubjectFilter filter) {
+        return filter.isLiteral() && filter.patterns().size() == 1;
+    }
+
+    /** As {@link #sliceEnd}, where every message has to be looked at. */
+    static long scanEnd(StreamStore store, long from, Allowance allowance) {
         long last = store.state().lastSequence();
         int most = allowance.scannable();
         long to = last - from < most ? last : store.sliceEnd(from, most);

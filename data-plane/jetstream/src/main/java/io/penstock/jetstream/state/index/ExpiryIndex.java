@@ -75,14 +75,34 @@ public final class ExpiryIndex {
         return out -> encode(frozenDue, frozenEndless, out);
     }
 
-    private static void encode(LongTable due, LongTable endless, ByteWriter out) {
-        LongTable bySequence = LongTable.ofWidth(2);
+    /** Whether the messages end in the order of their sequences, as they do when all have the same lifetime. */
+    private static boolean endInOrder(LongTable due) {
+        long previous = 0;
         for (int at = due.first(); at != NONE; at = due.next(at)) {
-            bySequence.set(bySequence.add(due.get(at, 1)), 1, due.get(at, 0));
+            if (due.get(at, 1) <= previous) {
+                return false;
+            }
+            previous = due.get(at, 1);
         }
-        out.varint(bySequence.size());
-        for (int at = bySequence.first(); at != NONE; at = bySequence.next(at)) {
-            out.varint(bySequence.get(at, 0)).varint(bySequence.get(at, 1));
+        return true;
+    }
+
+    private static void encodeEnds(LongTable rows, int sequenceColumn, ByteWriter out) {
+        out.varint(rows.size());
+        for (int at = rows.first(); at != NONE; at = rows.next(at)) {
+            out.varint(rows.get(at, sequenceColumn)).varint(rows.get(at, 1 - sequenceColumn));
+        }
+    }
+
+    private static void encode(LongTable due, LongTable endless, ByteWriter out) {
+        if (endInOrder(due)) {
+            encodeEnds(due, 1, out);
+        } else {
+            LongTable bySequence = LongTable.ofWidth(2);
+            for (int at = due.first(); at != NONE; at = due.next(at)) {
+                bySequence.set(bySequence.add(due.get(at, 1)), 1, due.get(at, 0));
+            }
+            encodeEnds(bySequence, 0, out);
         }
         out.varint(endless.size());
         for (int at = endless.first(); at != NONE; at = endless.next(at)) {
