@@ -425,12 +425,10 @@ class SimulationTest {
                     0,
                     create.varint(0).varint(0).varint(0).bool(true).toBytes());
             StreamMachine copy = other.engine.streams().all().iterator().next();
-            apply(other, RecordType.IMPORT, copy.id(), StreamCopy.messages(source, 0));
+            apply(other, RecordType.IMPORT, copy.id(), importBody(source));
             apply(other, RecordType.IMPORT_END, copy.id(), StreamCopy.rest(source));
             checkLost(model, copy);
-            assertThat(StreamCopy.messages(copy, 0))
-                    .as("messages of the copy")
-                    .isEqualTo(StreamCopy.messages(source, 0));
+            assertThat(importBody(copy)).as("messages of the copy").isEqualTo(importBody(source));
             assertThat(StreamCopy.rest(copy)).as("state of the copy").isEqualTo(StreamCopy.rest(source));
         }
 
@@ -526,5 +524,15 @@ class SimulationTest {
                     .isZero();
             assertThat(node.stream(model.name).consumer(consumer).numPending()).isZero();
         }
+    }
+
+    private static byte[] importBody(StreamMachine stream) {
+        ByteWriter out = new ByteWriter(4096);
+        for (var m = stream.store().next(SubjectFilter.ALL, 1);
+                m != null;
+                m = stream.store().next(SubjectFilter.ALL, m.sequence() + 1)) {
+            StreamCopy.addMessage(out, m);
+        }
+        return out.toBytes();
     }
 }

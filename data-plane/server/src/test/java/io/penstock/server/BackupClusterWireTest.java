@@ -138,4 +138,19 @@ class BackupClusterWireTest {
         nodes.awaitAcknowledged("the next one", 0, "S.x", "next");
         nodes.awaitShown(2, List.of("\"last_seq\": 4"), "stream", "info", "S", "--json");
     }
+
+    @Test
+    void spreadsRestoredStreamsWithOneReplicaOverTheNodes() {
+        List<String> names = List.of("A", "B", "C");
+        for (String name : names) {
+            nodes.succeed(0, "stream", "add", name, "--subjects=" + name, "--replicas=1", "--defaults");
+            nodes.succeed(0, "stream", "backup", name, directory.resolve(name).toString(), "--no-progress");
+            nodes.succeed(0, "stream", "rm", name, "--force");
+        }
+        for (String name : names) {
+            nodes.succeed(0, "stream", "restore", directory.resolve(name).toString(), "--no-progress");
+        }
+
+        assertThat(names.stream().map(name -> nodes.awaitLeader(0, name))).doesNotHaveDuplicates();
+    }
 }

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletionStage;
 public record PeerQuestion(Kind kind, String group, long stream, long number, String file, ByteReader rest) {
     /** What is asked. */
     public enum Kind {
-        /** The messages behind the number. */
+        /** The messages behind the number; the wanted size in bytes may follow the file. */
         MESSAGES(1, true),
         /** Fences the stream; the number is the version of the assignment that moves it. Answered once that is committed. */
         FENCE(2, true),

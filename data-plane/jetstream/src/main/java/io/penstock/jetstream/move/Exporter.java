@@ -8,7 +8,6 @@ import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.stream.GroupStreams;
 import io.penstock.jetstream.stream.StreamLeader;
-import io.penstock.storage.StorageException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -38,7 +37,7 @@ public final class Exporter {
             return notLed(question);
         }
         return switch (question.kind()) {
-            case MESSAGES -> messages(stream, question.number());
+            case MESSAGES -> messages(stream, question);
             case FENCE -> fence(leader, question.number());
             case REST -> rest(leader);
             case ARRIVED -> CompletableFuture.completedFuture(new byte[0]);
@@ -58,13 +57,12 @@ public final class Exporter {
                 : PeerQuestion.failed("does not have that stream of group " + question.group());
     }
 
-    /** Fails at a damaged message; the other side asks again, and by then it is repaired or recorded as lost. */
-    private static CompletionStage<byte[]> messages(StreamMachine stream, long after) {
-        try {
-            return CompletableFuture.completedFuture(StreamCopy.messages(stream, after));
-        } catch (StorageException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+    private CompletionStage<byte[]> messages(StreamMachine stream, PeerQuestion question) {
+        boolean sized = question.rest().hasMore();
+        int bytes = sized ? Math.clamp(question.rest().varint(), Page.MIN_BYTES, Page.MAX_BYTES) : Page.MIN_BYTES;
+        return new PageReader(group, leaders.coldReads(), stream, question.number(), bytes)
+                .read()
+                .thenApply(page -> sized ? page.encode() : page.messages());
     }
 
     private static CompletionStage<byte[]> rest(StreamLeader stream) {

@@ -14,6 +14,8 @@ import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,9 +28,6 @@ final class Importer implements LeaderTask {
     private static final Logger LOG = LoggerFactory.getLogger(Importer.class);
     private static final long PAUSE = 250_000_000L;
     private static final long REMINDER = 1_000_000_000L;
-
-    /** The source is fenced when a piece is shorter than this. */
-    private static final int NEARLY_ALL = 64 << 10;
 
     private static final int MOST = 64 << 20;
 
@@ -56,10 +55,17 @@ final class Importer implements LeaderTask {
     private final PeerRequests peers;
     private final StreamAssignment assignment;
     private final LeaderLocator source;
+    private final IntSupplier pageBytes;
     private GroupLoop.Timer timer;
 
-    Importer(GroupContext group, PeerRequests peers, StreamAssignment assignment) {
+    /** The page that is fetched while the one before it is committed, or null. */
+    private ReadAhead ahead;
+
+    private record ReadAhead(long after, CompletionStage<byte[]> answer) {}
+
+    Importer(GroupContext group, PeerRequests peers, StreamAssignment assignment, IntSupplier pageBytes) {
         this.group = group;
+        this.pageBytes = pageBytes;
         this.assignment = assignment;
         this.peers = peers;
         this.source = new LeaderLocator(group, peers);
@@ -102,7 +108,7 @@ final class Importer implements LeaderTask {
         if (stream == null) {
             later(PAUSE);
         } else if (stream.phase() == Phase.IMPORTING) {
-            ask(PeerQuestion.Kind.MESSAGES, stream.store().state().lastSequence(), this::messages);
+            copyAfter(stream.store().state().lastSequence());
         } else {
             group.assignments()
                     .moved(assignment.account(), assignment.stream(), assignment.generation(), assignment.version());
@@ -110,36 +116,71 @@ final class Importer implements LeaderTask {
         }
     }
 
+    /** Only one page is in the log at a time, so a page that fails to commit cannot leave a gap. */
+    private void copyAfter(long sequence) {
+        ReadAhead fetched = ahead;
+        ahead = null;
+        // Publishers wait for a fenced stream, so its last pages are not held back.
+        if (life.is(State.COPYING) && (group.room().full() || group.room().behind())) {
+            later(PAUSE);
+        } else {
+            await(
+                    fetched != null && fetched.after == sequence ? fetched.answer : fetch(sequence),
+                    answer -> messages(Page.decode(answer)));
+        }
+    }
+
+    private CompletionStage<byte[]> fetch(long after) {
+        byte[] head = PeerQuestion.Kind.MESSAGES.encode(assignment.group(), assignment.generation(), after);
+        return send(new ByteWriter(head.length + 4)
+                .raw(head, 0, head.length)
+                .varint(pageBytes.getAsInt())
+                .toBytes());
+    }
+
+    private CompletionStage<byte[]> send(byte[] request) {
+        return peers.ask(source.leader(assignment.group()), request);
+    }
+
     private interface Answer {
         void take(byte[] answer);
     }
 
     private void ask(PeerQuestion.Kind question, long number, Answer answer) {
-        String node = source.leader(assignment.group());
-        byte[] request = question.encode(assignment.group(), assignment.generation(), number);
-        var _ = peers.ask(node, request)
-                .whenComplete((bytes, failure) -> group.loop().execute(() -> {
-                    if (life.is(State.STOPPED)) {
-                        return;
-                    }
-                    if (failure == null) {
-                        answer.take(bytes);
-                    } else {
-                        LOG.debug("{} gives nothing of stream {}: {}", node, assignment.stream(), failure.toString());
-                        // The next leader of the source is asked for the fence again.
-                        if (life.is(State.FINISHING)) {
-                            life.transitionTo(State.COPYING);
-                        }
-                        source.wrong();
-                        later(PAUSE);
-                    }
-                }));
+        await(send(question.encode(assignment.group(), assignment.generation(), number)), answer);
     }
 
-    private void messages(byte[] piece) {
-        if (piece.length > 0) {
-            propose(RecordType.IMPORT, piece, () -> {
-                if (piece.length < NEARLY_ALL && life.is(State.COPYING)) {
+    private void await(CompletionStage<byte[]> asked, Answer answer) {
+        var _ = asked.whenComplete((bytes, failure) -> group.loop().execute(() -> {
+            if (life.is(State.STOPPED)) {
+                return;
+            }
+            if (failure == null) {
+                answer.take(bytes);
+            } else {
+                LOG.debug(
+                        "{} gives nothing of stream {}: {}",
+                        assignment.group(),
+                        assignment.stream(),
+                        failure.toString());
+                // The next leader of the source is asked for the fence again.
+                if (life.is(State.FINISHING)) {
+                    life.transitionTo(State.COPYING);
+                }
+                source.wrong();
+                later(PAUSE);
+            }
+        }));
+    }
+
+    private void messages(Page page) {
+        if (page.messages().length > 0) {
+            // The fence follows a page that is at the end, so nothing that was read before it counts after it.
+            if (!page.atEnd() && page.last() > 0) {
+                ahead = new ReadAhead(page.last(), fetch(page.last()));
+            }
+            propose(RecordType.IMPORT, page.messages(), () -> {
+                if (page.atEnd() && life.is(State.COPYING)) {
                     fence();
                 } else {
                     step();

@@ -27,10 +27,15 @@ final class Moves {
     /** Begins the import unless it is under way. */
     void startImport(StreamAssignment assignment) {
         if (!importers.containsKey(assignment.generation())) {
-            Importer importer = new Importer(group, peers, assignment);
+            Importer importer = new Importer(group, peers, assignment, this::pageBytes);
             importers.put(assignment.generation(), importer);
             importer.start();
         }
+    }
+
+    /** The group's imports share the size of one page, so that many at once take little memory each. */
+    private int pageBytes() {
+        return Math.max(Page.MIN_BYTES, Page.MAX_BYTES / Math.max(1, importers.size()));
     }
 
     /** Ends an import that is not for this version of the assignment. */

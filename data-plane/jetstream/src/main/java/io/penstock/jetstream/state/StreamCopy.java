@@ -19,26 +19,13 @@ import io.penstock.storage.StreamStore;
  * </pre>
  */
 public final class StreamCopy {
-    private static final int PIECE = 256 << 10;
 
     private StreamCopy() {}
 
-    /**
-     * The messages behind a sequence, as many as a record should carry; nothing when there are none.
-     *
-     * @throws CorruptRecordException when one of them is damaged
-     */
-    public static byte[] messages(StreamMachine stream, long after) {
-        ByteWriter out = new ByteWriter(PIECE);
-        StreamStore store = stream.store();
-        for (long sequence = store.nextSequence(SubjectFilter.ALL, after + 1);
-                sequence > 0 && out.length() < PIECE;
-                sequence = store.nextSequence(SubjectFilter.ALL, sequence + 1)) {
-            StoredMessage m = store.load(sequence);
-            out.varint(m.sequence()).varint(m.timestampNanos()).latin(m.subject());
-            out.block(m.headers()).block(m.payload());
-        }
-        return out.toBytes();
+    /** Adds a message to the body of an {@link RecordType#IMPORT} record. */
+    public static void addMessage(ByteWriter out, StoredMessage message) {
+        out.varint(message.sequence()).varint(message.timestampNanos()).latin(message.subject());
+        out.block(message.headers()).block(message.payload());
     }
 
     /** What is to be known beside the messages. */

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.stream;
 
+import io.penstock.jetstream.consumer.context.ColdReads;
 import io.penstock.jetstream.consumer.context.ConsumerGroup;
 import io.penstock.jetstream.group.GroupApplier;
 import io.penstock.jetstream.state.StreamMachine;
@@ -166,6 +167,10 @@ public final class GroupStreams {
     /** Whether no consumer has anything to deliver or to log. */
     public boolean idle() {
         return consumers.progress().isEmpty() && consumers.dispatcher().isEmpty();
+    }
+
+    public ColdReads coldReads() {
+        return consumers.coldReads();
     }
 
     /** The streams led here. */

@@ -19,6 +19,7 @@ import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * A cluster takes in a stream from a backup. The metadata's leader gathers it in the log only that node has, unknown to
@@ -29,6 +30,9 @@ final class RestoredInCluster implements RestoreTarget {
     private static final long LOOK_NANOS = 100_000_000L;
     private static final long PATIENCE_NANOS = Duration.ofMinutes(30).toNanos();
 
+    /** The wait for the move grows by a second for so many bytes. */
+    private static final long SLOWEST_BYTES_PER_SECOND = 1 << 20;
+
     private final GroupHost host;
     private final MetaMachine machine;
     private final GroupPlacer placing;
@@ -36,6 +40,9 @@ final class RestoredInCluster implements RestoreTarget {
     private final StreamLists lists;
     private final HostedAccount account;
     private final StreamConfig config;
+
+    /** Where a new stream would have gone at the last check, when this one did not yet count as the leader's. */
+    private GroupPlacer.Found placed;
 
     RestoredInCluster(
             MetaMachine machine,
@@ -73,7 +80,7 @@ final class RestoredInCluster implements RestoreTarget {
         }
         MetadataChecks.check(machine, account, config, null);
         Resources.checkRestore(account.context(), config, bytes);
-        placing.find(config);
+        placed = placing.find(config);
     }
 
     @Override
@@ -82,14 +89,15 @@ final class RestoredInCluster implements RestoreTarget {
         Runnable free = () -> queue.done(account);
         queue.add(
                 account,
-                () -> new RestoreEnd(this, outcome, free, () -> takeIn(outcome)).take(host.context(), restored));
+                () -> new RestoreEnd(this, outcome, free, () -> takeIn(restored.bytes(), outcome))
+                        .take(host.context(), restored));
     }
 
     private static JsException notTaken() {
         return JsError.STREAM_RESTORE.raise("the cluster's metadata changed meanwhile");
     }
 
-    private void takeIn(Outcome outcome) {
+    private void takeIn(long bytes, Outcome outcome) {
         String solo = SoloNames.group(host.options().serverName());
         byte[] local = JetStreamJson.write(localConfig());
         MetaRecord record = new MetaRecord.StreamSet(account.name(), config.name(), 0, local, solo, null);
@@ -97,7 +105,7 @@ final class RestoredInCluster implements RestoreTarget {
             @Override
             public void applied(boolean accepted) {
                 if (accepted) {
-                    send(solo, outcome);
+                    send(solo, bytes, outcome);
                 } else {
                     queue.done(account);
                     outcome.refused(notTaken().error());
@@ -113,14 +121,14 @@ final class RestoredInCluster implements RestoreTarget {
     }
 
     /** The stream is one of this node: it goes where its configuration says. */
-    private void send(String solo, Outcome outcome) {
+    private void send(String solo, long bytes, Outcome outcome) {
         StreamAssignment now = machine.state().stream(account.name(), config.name());
-        long until = host.loop().steady() + PATIENCE_NANOS;
+        long until = host.loop().steady() + PATIENCE_NANOS + TimeUnit.SECONDS.toNanos(bytes / SLOWEST_BYTES_PER_SECOND);
         List<MetaRecord> records;
         String group;
         try {
-            GroupPlacer.Found found = placing.find(config);
-            group = config.numReplicas() == 1 && placing.mayStay(solo, config) ? solo : found.group();
+            GroupPlacer.Found found = config.numReplicas() == 1 ? placed : placing.find(config);
+            group = found.group();
             records = group.equals(solo)
                     ? List.of(new MetaRecord.StreamSet(
                             account.name(), config.name(), now.generation(), JetStreamJson.write(config), solo, null))
