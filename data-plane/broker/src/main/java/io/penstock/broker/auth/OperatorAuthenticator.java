@@ -6,6 +6,8 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectRequest;
 import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.ConnectionType;
+import io.penstock.broker.auth.login.ClaimedAccount;
+import io.penstock.broker.auth.login.LoginQueue;
 import io.penstock.broker.callout.Login;
 import io.penstock.broker.ratelimit.ConnectDecision;
 import io.penstock.broker.resolver.AccountDirectory;
@@ -16,6 +18,7 @@ import io.penstock.claims.ValidationResults;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
@@ -23,6 +26,8 @@ import java.util.function.Consumer;
 
 /** Authenticates user JWTs against accounts signed by a trusted operator. Safe from any thread. */
 final class OperatorAuthenticator implements Authenticator {
+    private static final String TOO_MANY_LOGINS = "Connect Rate Exceeded: too many logins of this account are waiting";
+
     private final AccountDirectory accounts;
     private final UserVerifier verifier;
     private final VerifiedTokens tokens;
@@ -30,7 +35,7 @@ final class OperatorAuthenticator implements Authenticator {
     private volatile Set<String> pinned;
     private volatile String defaultSentinel;
     private final InstantSource clock;
-    private final Executor executor;
+    private final LoginQueue logins;
     private final LongAdder pinnedFailures = new LongAdder();
 
     /** @param executor where signatures are verified, away from the event loops */
@@ -50,7 +55,7 @@ final class OperatorAuthenticator implements Authenticator {
         this.pinned = Set.copyOf(pinned);
         this.defaultSentinel = sentinel;
         this.clock = clock;
-        this.executor = executor;
+        this.logins = new LoginQueue(executor);
     }
 
     @Override
@@ -84,8 +89,16 @@ final class OperatorAuthenticator implements Authenticator {
             answer.accept(AuthResult.violation("CONNECT names an account, which is obsolete"));
             return;
         }
+        inTurn(ClaimedAccount.of(request.jwt()), () -> begin(request, connection, answer), answer);
+    }
+
+    private void inTurn(String account, Runnable check, Consumer<AuthResult> answer) {
         try {
-            executor.execute(() -> begin(request, connection, answer));
+            logins.add(
+                    account,
+                    check,
+                    () -> answer.accept(new AuthResult.Rejected(
+                            TOO_MANY_LOGINS, ClosedReason.CONNECT_RATE_EXCEEDED, TOO_MANY_LOGINS)));
         } catch (RejectedExecutionException e) {
             answer.accept(AuthResult.violation("too many connections are being authenticated"));
         }
@@ -100,17 +113,21 @@ final class OperatorAuthenticator implements Authenticator {
                 return;
             }
             requirePinned(token.claims().account());
-            var _ = accounts.lookup(token.claims().account())
-                    .whenCompleteAsync(
-                            (account, failure) -> {
-                                if (failure == null) {
-                                    finish(token, account, request, connection, answer);
-                                } else {
-                                    answer.accept(AuthResult.violation("account "
-                                            + token.claims().account() + " cannot be used: " + failure.getMessage()));
-                                }
-                            },
-                            executor);
+            CompletableFuture<LoadedAccount> lookup =
+                    accounts.lookup(token.claims().account());
+            Executor executor = lookup.isDone()
+                    ? Runnable::run
+                    : rest -> inTurn(token.claims().account(), rest, answer);
+            var _ = lookup.whenCompleteAsync(
+                    (account, failure) -> {
+                        if (failure == null) {
+                            finish(token, account, request, connection, answer);
+                        } else {
+                            answer.accept(AuthResult.violation("account "
+                                    + token.claims().account() + " cannot be used: " + failure.getMessage()));
+                        }
+                    },
+                    executor);
         } catch (ProxyRequiredException e) {
             answer.accept(new AuthResult.Rejected(AuthResult.VIOLATION, ClosedReason.PROXY_REQUIRED, e.getMessage()));
         } catch (RefusedException e) {

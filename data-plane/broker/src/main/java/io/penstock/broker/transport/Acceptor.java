@@ -22,7 +22,8 @@ import java.util.function.BiConsumer;
  * the port, and lame duck mode must not.
  */
 public final class Acceptor {
-    private static final int BACKLOG = 1024;
+    /** A full backlog costs every new client a second or more. The kernel lowers this to {@code net.core.somaxconn}. */
+    private static final int BACKLOG = 65_535;
 
     private final VertxInternal vertx;
     private final List<LoopLane> loops;

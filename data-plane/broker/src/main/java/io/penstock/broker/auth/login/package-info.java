@@ -1,0 +1,2 @@
+/** The order in which logins are checked. */
+package io.penstock.broker.auth.login;
