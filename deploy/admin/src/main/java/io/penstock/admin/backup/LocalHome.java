@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 /** The home of a local stack. Its backup also holds its secrets, ports and plans, and its restore starts it. */
 record LocalHome(Path root) {
     private static final String STATE = "state.json";
+    private static final String TOKEN = "token.json";
 
     /** Exists while a restore is unfinished, and holds the backup's id. */
     private static final String MARK = ".restoring";
@@ -42,6 +43,9 @@ record LocalHome(Path root) {
             FileSet.add(out, STATE, Json.bytes(state));
             for (String name : List.of("secrets.json", "plans.yaml")) {
                 FileSet.add(out, name, Files.readAllBytes(root.resolve(name)));
+            }
+            if (Files.exists(root.resolve(TOKEN))) {
+                FileSet.add(out, TOKEN, Files.readAllBytes(root.resolve(TOKEN)));
             }
         });
     }

@@ -198,7 +198,7 @@ final class RestoreRun {
             }
             databases.markStreamsStarted();
         }
-        streams.restore();
+        streams.restore(choices.keepStreams);
         databases.followCreationTimes(streams.creationTimes());
         progress.phase("Restoring usage reports");
         UsageReports usage = new UsageReports(nodes, source.backup());

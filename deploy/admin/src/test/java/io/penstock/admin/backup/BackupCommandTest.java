@@ -197,4 +197,15 @@ class BackupCommandTest {
         assertThatThrownBy(() -> new Schedule("0 30 2 * * *")).hasMessageContaining("five cron fields");
         assertThatThrownBy(() -> new Schedule("0 0 30 2 *").after(now)).isInstanceOf(AdminException.class);
     }
+
+    @Test
+    void aLocalStacksBackupHoldsItsToken() throws IOException {
+        for (String name : List.of("state.json", "secrets.json", "plans.yaml", "token.json")) {
+            Files.writeString(folder.resolve(name), "{}");
+        }
+        Backup backup = catalog.begin(Instant.EPOCH, "OPERATOR");
+        new FileSet(backup, new LocalHome(folder).save(backup)).extract(folder.resolve("restored"));
+
+        assertThat(folder.resolve("restored/token.json")).hasContent("{}");
+    }
 }

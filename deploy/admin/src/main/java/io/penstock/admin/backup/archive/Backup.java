@@ -38,8 +38,13 @@ public final class Backup {
 
     /** Content that throws leaves no part. */
     public Part write(String name, Store.Content content) throws IOException {
+        return write(name, 0, content);
+    }
+
+    /** @param expectedBytes roughly the content's size, or 0 if that is unknown */
+    public Part write(String name, long expectedBytes, Store.Content content) throws IOException {
         AtomicLong bytes = new AtomicLong();
-        store.write(id, name, out -> {
+        store.write(id, name, expectedBytes, out -> {
             OutputStream encrypted = key.encrypt(out, id + "/" + name);
             content.writeTo(new OutputStream() {
                 @Override

@@ -91,7 +91,12 @@ final class S3Store implements Store {
 
     @Override
     public void write(String group, String name, Content content) throws IOException {
-        S3Upload upload = new S3Upload(s3, bucket, key(group, name));
+        write(group, name, 0, content);
+    }
+
+    @Override
+    public void write(String group, String name, long expectedBytes, Content content) throws IOException {
+        S3Upload upload = new S3Upload(s3, bucket, key(group, name), S3Upload.partBytes(expectedBytes));
         try {
             content.writeTo(upload);
             upload.complete();

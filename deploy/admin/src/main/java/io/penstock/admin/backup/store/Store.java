@@ -19,6 +19,11 @@ public interface Store extends AutoCloseable {
     /** Stores or replaces an object. It appears whole and durable, or not at all. */
     void write(String group, String name, Content content) throws IOException;
 
+    /** As the method above, for an object whose size is roughly known. Both may throw {@link TooLargeException}. */
+    default void write(String group, String name, long expectedBytes, Content content) throws IOException {
+        write(group, name, content);
+    }
+
     /** Throws {@link NoSuchFileException} if there is no such object. */
     InputStream read(String group, String name) throws IOException;
 

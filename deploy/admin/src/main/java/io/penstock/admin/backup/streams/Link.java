@@ -3,6 +3,7 @@ package io.penstock.admin.backup.streams;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nats.client.Connection;
 import io.nats.client.Message;
+import io.penstock.admin.backup.store.TooLargeException;
 import io.penstock.admin.support.AdminException;
 import io.penstock.admin.support.Json;
 import io.penstock.admin.support.Pause;
@@ -50,7 +51,7 @@ final class Link implements AutoCloseable {
             try {
                 return work.run();
             } catch (IOException e) {
-                if (e instanceof BrokerException refusal && refusal.isLasting()) {
+                if (e instanceof TooLargeException || (e instanceof BrokerException refusal && refusal.isLasting())) {
                     throw e;
                 }
                 close();

@@ -8,6 +8,7 @@ import io.penstock.admin.backup.archive.Manifest;
 import io.penstock.admin.backup.archive.Manifest.StreamCopy;
 import io.penstock.admin.backup.service.AccountGoneException;
 import io.penstock.admin.backup.service.Installation.Region;
+import io.penstock.admin.backup.store.TooLargeException;
 import io.penstock.admin.backup.work.Workers;
 import io.penstock.admin.support.Json;
 import io.penstock.support.snapshot.SnapshotReceiver;
@@ -22,6 +23,10 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Copies all streams into a backup. A stream that fails is noted as missing, and the others go on. */
 public final class StreamBackup {
+    /** Larger streams are copied one at a time, because each holds a larger part of its upload in memory. */
+    private static final long MAX_PARALLEL_STREAM_BYTES = 256L << 30;
+
+    private final Object largeStream = new Object();
     private final Nodes nodes;
     private final Backup backup;
     private final Workers workers;
@@ -88,6 +93,8 @@ public final class StreamBackup {
      * streams, so call this right after its snapshot.
      */
     public void catchUp() throws IOException {
+        // An account that was empty may have its first stream by now.
+        places.forEach(place -> place.empty = false);
         pass("Looking for streams that changed meanwhile", (place, link, infos) -> {
             Map<String, JsonNode> now = new HashMap<>();
             infos.forEach(info -> now.put(name(info), info));
@@ -154,7 +161,9 @@ public final class StreamBackup {
             }
             String part = "stream-%06d".formatted(parts.incrementAndGet());
             try {
-                place.copied.put(name, link.retrying(() -> copy(place, link, info, part)));
+                place.copied.put(name, link.retrying(() -> copyInTurn(place, link, info, part)));
+            } catch (TooLargeException e) {
+                place.failed.put(name, e.getMessage());
             } catch (BrokerException e) {
                 if (e.code() != BrokerException.NO_STREAM) {
                     place.failed.put(name, e.getMessage());
@@ -163,12 +172,21 @@ public final class StreamBackup {
         }
     }
 
+    private Copied copyInTurn(Place place, Link link, JsonNode info, String partName) throws IOException {
+        if (info.at("/state/bytes").asLong() <= MAX_PARALLEL_STREAM_BYTES) {
+            return copy(place, link, info, partName);
+        }
+        synchronized (largeStream) {
+            return copy(place, link, info, partName);
+        }
+    }
+
     private Copied copy(Place place, Link link, JsonNode info, String partName) throws IOException {
         ObjectNode config = StreamPart.configOf(info);
         try (SnapshotReceiver receiver = new SnapshotReceiver(link.connection())) {
             JsonNode state = link.api("STREAM.SNAPSHOT." + name(info), Json.MAPPER.valueToTree(receiver.request()))
                     .path("state");
-            Manifest.Part part = backup.write(partName, out -> {
+            Manifest.Part part = backup.write(partName, state.path("bytes").asLong(), out -> {
                 new StreamPart(config, state).writeTo(out);
                 receiver.transferTo(out);
             });

@@ -38,6 +38,9 @@ public final class StreamRestore {
     private final Map<StreamCopy, String> created = new ConcurrentHashMap<>();
     private final Queue<String> failed = new ConcurrentLinkedQueue<>();
 
+    /** The streams whose archives this run has begun to send. */
+    private final Set<StreamCopy> sent = ConcurrentHashMap.newKeySet();
+
     private interface Step {
         void run(Link link, StreamCopy stream, String name) throws IOException;
     }
@@ -69,10 +72,11 @@ public final class StreamRestore {
         return List.copyOf(found);
     }
 
-    public void restore() throws IOException {
+    /** @param survivors whether the nodes may have streams that no restore made */
+    public void restore(boolean survivors) throws IOException {
         each("Restoring streams", (link, stream, name) -> {
             try {
-                JsonNode info = link.retrying(() -> restore(link, stream, name));
+                JsonNode info = link.retrying(() -> restore(link, stream, name, survivors));
                 created.put(stream, info.path("created").asText());
                 if (!name.equals(stream.name())) {
                     warn(stream, "is restored as " + name + ", because another region had a stream of its name");
@@ -114,7 +118,7 @@ public final class StreamRestore {
         });
     }
 
-    private JsonNode restore(Link link, StreamCopy stream, String name) throws IOException {
+    private JsonNode restore(Link link, StreamCopy stream, String name, boolean survivors) throws IOException {
         Optional<JsonNode> existing = link.info(name);
         try (InputStream in = backup.read(stream.part())) {
             StreamPart start = StreamPart.readFrom(in);
@@ -123,8 +127,18 @@ public final class StreamRestore {
                     : stream.changedConfig().deepCopy();
             config.put("name", name);
             if (existing.isPresent()) {
-                return withReplicas(link, existing.get(), config);
+                boolean original = existing.get().path("created").asText().equals(stream.created());
+                boolean restored = sent.contains(stream) || !(survivors || original);
+                if (lacksReplicas(existing.get(), config)) {
+                    if (restored) {
+                        addReplicas(link, existing.get(), config);
+                    } else {
+                        warn(stream, "keeps its one replica; the backup had " + config.path("num_replicas"));
+                    }
+                }
+                return existing.get();
             }
+            sent.add(stream);
             String subject = begin(link, stream, config, start.state());
             int chunkBytes = (int) Math.min(CHUNK_BYTES, link.connection().getMaxPayload());
             for (byte[] chunk = in.readNBytes(chunkBytes); chunk.length > 0; chunk = in.readNBytes(chunkBytes)) {
@@ -158,17 +172,17 @@ public final class StreamRestore {
         }
     }
 
+    private static boolean lacksReplicas(JsonNode info, ObjectNode wanted) {
+        return info.at("/config/num_replicas").asInt() <= 1
+                && wanted.path("num_replicas").asInt() > 1;
+    }
+
     /** A cluster restores a stream with one replica and then adds the others. A failure in between leaves one. */
-    private static JsonNode withReplicas(Link link, JsonNode info, ObjectNode wanted) throws IOException {
-        if (info.at("/config/num_replicas").asInt() > 1
-                || wanted.path("num_replicas").asInt() <= 1) {
-            return info;
-        }
+    private static void addReplicas(Link link, JsonNode info, ObjectNode wanted) throws IOException {
         ObjectNode config = StreamPart.configOf(info);
         config.set("num_replicas", wanted.get("num_replicas"));
         config.set("placement", wanted.get("placement"));
         link.api("STREAM.UPDATE." + config.path("name").asText(), config);
-        return info;
     }
 
     private void warn(StreamCopy stream, String what) {
