@@ -12,6 +12,15 @@
   <name>Penstock benchmarks: whole processes against a reference server</name>
   <dependencies>
     <dependency>
+      <groupId>io.penstock</groupId>
+      <artifactId>penstock-claims</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-lts8on</artifactId>
+      <version>${bouncycastle.version}</version>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

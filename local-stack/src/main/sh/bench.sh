@@ -15,6 +15,11 @@ run_bench() {
   if [ $# -eq 0 ] || [ "$1" = -h ] || [ "$1" = --help ]; then
     exec "$JAVA_HOME/bin/java" -jar "$jar" --help
   fi
+  if [ "$1" = sizes ]; then
+    . "$ROOT/local-stack/src/main/sh/move-in.sh"
+    build_move_in
+    set -- "$@" --move-in "$MOVE_IN_JAR"
+  fi
   exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xmx512m -jar "$jar" "$@" \
     --ours "$SERVER_DIST/nats-server" --reference "$TOOL_BIN/nats-server" --nats "$TOOL_BIN/nats"
 }

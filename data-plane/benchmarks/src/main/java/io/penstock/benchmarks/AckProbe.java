@@ -35,7 +35,7 @@ final class AckProbe implements AutoCloseable {
     /** Creates the quiet account's stream and starts to publish. */
     static AckProbe start(Node node, int replicas) throws IOException, InterruptedException {
         try (Tenant quiet = new Tenant(node, Tenant.QUIET, replicas)) {
-            quiet.create(quiet.stream("quiet").put("max_msgs", 10_000));
+            quiet.create(quiet.stream("quiet").put("max_msgs", 10_000).put("max_consumers", -1));
         }
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         AckProbe probe = new AckProbe(new ProcessBuilder(

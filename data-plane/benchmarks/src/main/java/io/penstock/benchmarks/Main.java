@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
             ClusterCommand.class,
             EdgeCommand.class,
             ShapesCommand.class,
+            SizesCommand.class,
             NeighboursCommand.class,
             MemoryCommand.class,
             ScaleCommand.class,

@@ -30,6 +30,7 @@ final class Node {
     private final String name;
     private final int port = ServerProcess.freePort();
     private final int monitor = ServerProcess.freePort();
+    private final int leafPort = ServerProcess.freePort();
     private final Settings settings;
     private Process process;
 
@@ -54,7 +55,14 @@ final class Node {
                 cluster { name: bench, listen: "127.0.0.1:%6$d", routes: [%7$s] }
                 %8$s
                 """.formatted(
-                name, port, monitor, store(), settings.jetStream(), route, addresses, settings.configuration()));
+                        name,
+                        port,
+                        monitor,
+                        store(),
+                        settings.jetStream(),
+                        route,
+                        addresses,
+                        settings.configuration().replace("@LEAF_PORT@", Integer.toString(leafPort))));
     }
 
     /** Writes the file of a node that is alone. */
@@ -143,6 +151,11 @@ final class Node {
 
     int port() {
         return port;
+    }
+
+    /** A free port, which replaces {@code @LEAF_PORT@} in the configuration of a cluster's node. */
+    int leafPort() {
+        return leafPort;
     }
 
     String url() {

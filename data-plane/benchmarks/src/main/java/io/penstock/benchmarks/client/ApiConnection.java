@@ -75,6 +75,14 @@ public final class ApiConnection implements AutoCloseable {
     /** @param user also the password; empty for none */
     public static ApiConnection open(int port, String user) throws IOException {
         String credentials = user.isEmpty() ? "" : "\"user\":\"" + user + "\",\"pass\":\"" + user + "\",";
+        return logIn(port, credentials);
+    }
+
+    public static ApiConnection openWithBearerToken(int port, String jwt) throws IOException {
+        return logIn(port, "\"jwt\":\"" + jwt + "\",");
+    }
+
+    private static ApiConnection logIn(int port, String credentials) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
         ApiConnection connection = new ApiConnection(socket, "_INBOX.b" + Long.toString(System.nanoTime(), 36) + ".");
