@@ -10,6 +10,8 @@ https: "0.0.0.0:8222"
 lame_duck_grace_period: "{{ $broker.lameDuck.graceSeconds }}s"
 lame_duck_duration: "{{ $broker.lameDuck.durationSeconds }}s"
 ping_interval: "{{ $broker.pingIntervalSeconds }}s"
+# The largest payload that a plan allows. Each account has its own limit.
+max_payload: 8MB
 
 # Tenants get the first certificate. The services ask for the second by its name.
 tls {

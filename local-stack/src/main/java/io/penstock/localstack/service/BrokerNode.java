@@ -62,6 +62,7 @@ public final class BrokerNode implements Service {
                 server_tags: ["az:%s"]
                 listen: "127.0.0.1:%d"
                 http: "127.0.0.1:%d"
+                max_payload: 8MB
                 websocket {
                   listen: "127.0.0.1:%d"
                   no_tls: true
