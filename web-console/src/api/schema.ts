@@ -4052,6 +4052,8 @@ export interface components {
              */
             active?: string | null;
             offline?: boolean;
+            /** @description How much the replica has of the snapshot that it is copying from the leader, from 0 to 99. Absent when it copies none. */
+            snapshot_percent?: number;
             /** Format: uint64 */
             lag?: string | null;
         };

@@ -3,7 +3,7 @@ import type { Account } from '../api/types';
 import { jetStream } from './account-words';
 import { bytes, count, plural, share } from './format';
 import { lagWords } from './lag';
-import { quorum } from './quorum';
+import { behindWords, quorum } from './quorum';
 
 /** Something of an account that wants a decision, with the place where it is taken. */
 export interface Look {
@@ -26,7 +26,7 @@ function evidence(stream: StreamSummary, { reason }: Health): string {
   if (reason === 'no_quorum' || reason === 'no_spare_replica') {
     return quorum(stream.num_replicas, stream.cluster)
       .replicas.filter((replica) => replica.state === 'lost' || (replica.state === 'behind' && reason !== 'no_quorum'))
-      .map((replica) => (replica.state === 'lost' ? `${replica.name} is gone` : `${replica.name} is ${count(replica.lag)} entries behind`))
+      .map((replica) => (replica.state === 'lost' ? `${replica.name} is gone` : behindWords(replica)))
       .join(', ');
   }
   if (reason === 'full' || reason === 'nearly_full') {

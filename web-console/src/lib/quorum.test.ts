@@ -20,6 +20,12 @@ it('has none to spare while one lags, and says which and how far', () => {
   expect(found.means).toContain('b1 is 1,204 entries behind');
 });
 
+it('says how far a replica has got with a snapshot', () => {
+  const whole = cluster('a1', ['c1', true, false]);
+  const copying = { ...whole, replicas: [...whole.replicas, { name: 'b1', current: false, snapshot_percent: 0 }] };
+  expect(quorum(3, copying).means).toContain('b1 is copying from the leader (0%)');
+});
+
 it('has none to spare while one is gone', () => {
   expect(quorum(3, cluster('a1', ['b1', false, true], ['c1', true, false])).means).toContain('b1 is gone');
 });

@@ -8,6 +8,8 @@ export interface ReplicaView {
   state: MemberState;
   /** Entries it has yet to apply, as the leader knows it. */
   lag: string;
+  /** How much it has of the snapshot that it is copying, if any. */
+  snapshotPercent?: number | undefined;
   /** Since the leader heard of it, as the broker's duration; null for the leader, and when it never did. */
   heard: string | null;
 }
@@ -45,7 +47,7 @@ function ofServing(replicas: number, cluster: ClusterInfo | null | undefined): Q
     const state = peer.offline ? 'lost' : peer.current ? 'current' : 'behind';
     // The broker says 0 of a replica that it has not heard of.
     const heard = peer.active && peer.active !== '0s' ? peer.active : null;
-    known.push({ name: peer.name, state, lag: peer.lag ?? '0', heard });
+    known.push({ name: peer.name, state, lag: peer.lag ?? '0', heard, snapshotPercent: peer.snapshot_percent });
   }
   known.sort((a, b) => a.name.localeCompare(b.name));
   const size = Math.max(replicas, known.length);
@@ -71,13 +73,19 @@ function ofServing(replicas: number, cluster: ClusterInfo | null | undefined): Q
   return { size, replicas: known, margin, state: 'spare', word: `+${margin}`, means: `A write counts once ${majority} of ${size} replicas have it. ${margin === 1 ? 'One more' : `${margin} more`} may be lost and writes go on.` };
 }
 
+/** Says how far a replica that is not current has got. */
+export function behindWords(replica: ReplicaView): string {
+  if (replica.snapshotPercent !== undefined) return `${replica.name} is copying from the leader (${replica.snapshotPercent}%)`;
+  return `${replica.name} is ${count(replica.lag)} entries behind`;
+}
+
 function missing(size: number, known: readonly ReplicaView[]): number {
   return Math.max(0, size - known.length);
 }
 
 function whyBare(known: readonly ReplicaView[], size: number): string {
   const lost = known.filter((replica) => replica.state === 'lost').map((replica) => replica.name);
-  const behind = known.filter((replica) => replica.state === 'behind').map((replica) => `${replica.name} is ${count(replica.lag)} entries behind`);
+  const behind = known.filter((replica) => replica.state === 'behind').map(behindWords);
   const parts = [...(lost.length ? [`${lost.join(' and ')} ${lost.length === 1 ? 'is' : 'are'} gone`] : []), ...behind];
   if (known.length < size) parts.push(`${size - known.length} of ${size} ${size - known.length === 1 ? 'has' : 'have'} no node yet`);
   return parts.join(', ') || 'there are only as many as a majority needs';

@@ -14,6 +14,7 @@ function words(replica: ReplicaView): React.ReactNode {
     case 'current':
       return 'Current';
     case 'behind':
+      if (replica.snapshotPercent !== undefined) return <StateMark state="watch">Copying, {replica.snapshotPercent}%</StateMark>;
       if (replica.lag === '0') return <StateMark state="watch">Not in step</StateMark>;
       return (
         <StateMark state="watch">

@@ -180,6 +180,9 @@ public final class Views {
             shown.put("offline", peer.path("offline").asBoolean());
             shown.put("active", Durations.format(peer.path("active").asLong()));
             shown.put("lag", peer.path("lag").asText("0"));
+            if (peer.has("snapshot_percent")) {
+                shown.set("snapshot_percent", peer.get("snapshot_percent"));
+            }
         }
         return out;
     }

@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
             JetStreamCommand.class,
             LargeStreamCommand.class,
             ClusterCommand.class,
+            CatchUpCommand.class,
             EdgeCommand.class,
             ShapesCommand.class,
             SizesCommand.class,

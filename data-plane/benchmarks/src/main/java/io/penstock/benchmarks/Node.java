@@ -111,11 +111,15 @@ final class Node {
 
     /** Whether it says that it is ready: it listens, and everything it has is up to date. */
     boolean healthy() throws IOException {
+        return healthy("");
+    }
+
+    boolean healthy(String query) throws IOException {
         if (!process.isAlive()) {
             throw new IOException(name + " has ended; the end of its log:\n" + tail());
         }
         try {
-            HttpURLConnection http = (HttpURLConnection) URI.create("http://127.0.0.1:" + monitor + "/healthz")
+            HttpURLConnection http = (HttpURLConnection) URI.create("http://127.0.0.1:" + monitor + "/healthz" + query)
                     .toURL()
                     .openConnection();
             http.setConnectTimeout(2_000);
@@ -128,7 +132,7 @@ final class Node {
         }
     }
 
-    private String tail() {
+    String tail() {
         try {
             List<String> lines = Files.readAllLines(log());
             return String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size()));

@@ -27,6 +27,11 @@ public interface RaftGroup extends ReplicatedLog {
     /** Any thread. */
     Ballot ballot();
 
+    /** Null unless this replica is fetching a snapshot. Any thread. */
+    default SnapshotProgress fetching() {
+        return null;
+    }
+
     /** Index of the last entry that is in this replica's log, committed or not. Any thread. */
     long lastIndex();
 

@@ -10,6 +10,25 @@ package io.penstock.consensus;
  * @param lag entries it is behind the leader's log, 0 or more; -1 when not known here
  * @param lastSeenNanos nanoseconds since it was last heard, 0 for this node itself; -1 when never or not known
  * @param offline whether its node cannot be reached from here
+ * @param snapshot null unless it is fetching one; only the leader knows
  */
 public record Replica(
-        String node, boolean voter, boolean leader, boolean current, long lag, long lastSeenNanos, boolean offline) {}
+        String node,
+        boolean voter,
+        boolean leader,
+        boolean current,
+        long lag,
+        long lastSeenNanos,
+        boolean offline,
+        SnapshotProgress snapshot) {
+    public Replica(
+            String node,
+            boolean voter,
+            boolean leader,
+            boolean current,
+            long lag,
+            long lastSeenNanos,
+            boolean offline) {
+        this(node, voter, leader, current, lag, lastSeenNanos, offline, null);
+    }
+}

@@ -42,12 +42,20 @@ public interface Snapshots {
          */
         void install(long index) throws IOException;
 
-        /** Drops what was fetched, it is not needed. Any thread. */
+        /** Gives up the installation. Any thread. */
         void discard();
     }
 
     /** The way to the source. */
     interface Fetcher {
+        /** The index that {@link Staged#install} will get; 0 when it is not known. */
+        default long index() {
+            return 0;
+        }
+
+        /** Reports how far the fetch has got. */
+        default void progress(SnapshotProgress progress) {}
+
         /** Asks for the manifest; again whenever a file turns out to be gone. */
         byte[] manifest() throws IOException;
 

@@ -29,6 +29,7 @@ import io.penstock.jetstream.region.RegionSettings;
 import io.penstock.jetstream.repair.RepairCounts;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.cache.IndexMemory;
+import io.penstock.storage.store.CopyThrottle;
 import io.penstock.storage.store.StoreDirectory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -71,6 +72,8 @@ public final class JetStream implements AutoCloseable {
 
     private Scrubber scrubber;
 
+    private final CopyThrottle copies;
+
     /** Null without gateways. */
     private RegionNode regions;
 
@@ -84,6 +87,7 @@ public final class JetStream implements AutoCloseable {
         this.hosts = new GroupHosts(
                 loops.all(), options, new Random(), join != null, loops.pool(), () -> new JsApi(options, sessions));
         this.storage = new NodeStorage(options, hosts);
+        this.copies = join == null ? CopyThrottle.unlimited() : new CopyThrottle(join::copyRate);
         if (join == null) {
             raft = null;
             member = null;
@@ -95,7 +99,7 @@ public final class JetStream implements AutoCloseable {
         // Votes are cast for the others' sake, wherever the directory is.
         raft = join.raft(
                 storage.journal, options.disk(), options.storeDirectory().resolve("raft"));
-        hosts.all().forEach(host -> groups.put(host, storage.placementGroups(host, raft)));
+        hosts.all().forEach(host -> groups.put(host, storage.placementGroups(host, raft, copies)));
         member = join.member(hosts, groups::get, raft);
         storage.alsoHurry(() -> {
             var _ = checkpointGroups();
@@ -214,7 +218,8 @@ public final class JetStream implements AutoCloseable {
                 repairs.undecided(),
                 repairs.unmendable(),
                 repairs.lost(),
-                scrubber.figures());
+                scrubber.figures(),
+                CatchUpFigures.of(hosts, storage.journal, copies));
     }
 
     /** What JetStream holds of the heap. Never waits. */

@@ -33,4 +33,5 @@ public record StorageFigures(
         long undecided,
         long unmendable,
         long lost,
-        Scrubber.Figures scrub) {}
+        Scrubber.Figures scrub,
+        CatchUpFigures catchUp) {}

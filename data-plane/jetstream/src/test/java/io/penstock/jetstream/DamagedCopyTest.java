@@ -152,6 +152,11 @@ class DamagedCopyTest {
         flip(follower, 150);
         scrub(follower);
         nodes.cluster.run(SECOND);
+        nodes.settle();
+        assertThat(unreadable(follower)).isEmpty();
+
+        scrub(nodes.awaitLeader().name);
+        nodes.cluster.run(SECOND);
         assertAllSound();
     }
 

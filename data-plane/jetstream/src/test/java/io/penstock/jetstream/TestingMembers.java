@@ -26,6 +26,7 @@ import io.penstock.jetstream.repair.GroupSnapshots;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.disk.TestingDisk;
+import io.penstock.storage.store.CopyThrottle;
 import io.penstock.storage.store.StoreDirectory;
 import io.penstock.storage.store.StoreOptions;
 import java.io.IOException;
@@ -172,7 +173,7 @@ final class TestingMembers {
         private HostedGroup create(String name, String logName, List<String> voters) {
             StoreDirectory stores =
                     StoreDirectory.open(disks.get(member.name), Path.of("/groups/" + name), SMALL, metrics);
-            GroupSnapshots snapshots = new GroupSnapshots(stores.transfer());
+            GroupSnapshots snapshots = new GroupSnapshots(stores.transfer(), CopyThrottle.unlimited());
             RaftGroup log = member.raft.open(logName, host.loop(), voters, snapshots);
             Set<Checkpointed> parts = new LinkedHashSet<>();
             HostedGroup group = host.open(name, log, stores, new CheckpointParts() {

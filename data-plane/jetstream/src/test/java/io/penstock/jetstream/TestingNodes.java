@@ -26,6 +26,7 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.disk.TestingDisk;
+import io.penstock.storage.store.CopyThrottle;
 import io.penstock.storage.store.StoreDirectory;
 import io.penstock.storage.store.StoreOptions;
 import io.penstock.storage.store.StoreTransfer;
@@ -121,7 +122,7 @@ final class TestingNodes {
             GroupHost host = node.hosts.all().get(loop);
             DamagedStreams damage = new DamagedStreams(metrics);
             stores = StoreDirectory.open(disks.get(node.name), Path.of("/js", group), SMALL, damage);
-            GroupSnapshots snapshots = new GroupSnapshots(stores.transfer());
+            GroupSnapshots snapshots = new GroupSnapshots(stores.transfer(), CopyThrottle.unlimited());
             log = cluster.engine(node.name).open(logName, host.loop(), voters, snapshots);
             engine = host.open(group, log, stores, new CheckpointParts() {
                 @Override
@@ -198,7 +199,7 @@ final class TestingNodes {
                             return leader.stores.transfer().open(file);
                         }
                     };
-                    String where = stores.transfer().fetchOne(source, purpose);
+                    String where = stores.transfer().fetchOne(source, purpose, CopyThrottle.unlimited());
                     loop.schedule(SECOND / 10, () -> done.accept(where, null));
                 } catch (IOException e) {
                     loop.schedule(SECOND / 10, () -> done.accept(null, e));
@@ -221,7 +222,12 @@ final class TestingNodes {
             }
 
             @Override
-            public byte[] read(String file, long offset) {
+            public void discardUnfinished() throws IOException {
+                stores.transfer().discardUnfinished();
+            }
+
+            @Override
+            public CompletionStage<byte[]> read(String file, long offset) {
                 throw new UnsupportedOperationException("copies are taken directly");
             }
         }

@@ -57,6 +57,8 @@ final class ClusterPart implements ClusterJoin {
     private volatile ClusterNode node;
     private volatile int maxHaAssets;
 
+    private volatile JetStreamSettings.CatchUp catchUp;
+
     /** Guarded by this. */
     private boolean closed;
 
@@ -78,6 +80,7 @@ final class ClusterPart implements ClusterJoin {
         this.accounts = accounts;
         this.links = links;
         this.trust = trust;
+        this.catchUp = options.jetStream().catchUp();
         this.begunNanos = begunNanos;
         this.maxHaAssets = options.jetStream().limits().maxHaAssets();
     }
@@ -159,8 +162,14 @@ final class ClusterPart implements ClusterJoin {
 
     @Override
     public RaftEngine raft(Journal journal, Disk disk, Path raftDirectory) {
-        return RaftNode.open(
-                new RaftOptions(name, raftDirectory, disk, journal, links, ClusterPart::halt).begunAt(begunNanos));
+        return RaftNode.open(new RaftOptions(name, raftDirectory, disk, journal, links, ClusterPart::halt)
+                .begunAt(begunNanos)
+                .withRetention(() -> catchUp.logRetention()));
+    }
+
+    @Override
+    public long copyRate() {
+        return catchUp.copyRate();
     }
 
     /** Going on would break what was promised. */
@@ -230,6 +239,7 @@ final class ClusterPart implements ClusterJoin {
     }
 
     void reload(JetStreamSettings next) {
+        catchUp = next.catchUp();
         maxHaAssets = next.limits().maxHaAssets();
         trust.readFiles();
         trust.closeUnpinned();

@@ -60,9 +60,7 @@ final class JetStreamMonitor implements JetStreamSource {
         if (joined || cluster == null) {
             return null;
         }
-        String problem = cluster.ask(
-                reports -> reports.problem() != null ? reports.problem() : reports.behind(),
-                "JetStream gives no answer");
+        String problem = cluster.ask(ClusterReports::notCaughtUp, "JetStream gives no answer");
         if (problem == null) {
             joined = true;
         }

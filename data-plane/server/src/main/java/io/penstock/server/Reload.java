@@ -237,6 +237,12 @@ record Reload(List<String> changes, boolean auth) {
             changed("JetStream", old != null, next != null, changes);
             return;
         }
+        changed(
+                "JetStream log_retention",
+                old.catchUp().logRetention(),
+                next.catchUp().logRetention(),
+                changes);
+        changed("JetStream copy_rate", old.catchUp().copyRate(), next.catchUp().copyRate(), changes);
         changed("JetStream max_mem_store", old.maxMemory(), next.maxMemory(), changes);
         changed("JetStream max_file_store", old.maxStorage(), next.maxStorage(), changes);
         if (!old.limits().equals(next.limits()) || !old.batches().equals(next.batches())) {

@@ -57,6 +57,9 @@ final class TestingNodes implements AutoCloseable {
     /** Further lines of every node's file. */
     private String settings = "";
 
+    /** Further keys of the jetstream block. */
+    private String jetStream = "";
+
     private String accountsInFile = """
             accounts {
               $SYS { users: [ { user: sys, password: sys } ] }
@@ -99,6 +102,11 @@ final class TestingNodes implements AutoCloseable {
         settings = lines;
     }
 
+    /** Adds keys to the jetstream block of the nodes that start from now on. */
+    void jetStream(String keys) {
+        jetStream = ", " + keys;
+    }
+
     /** Replaces the accounts of the nodes that start from now on. */
     void accounts(String block) {
         accountsInFile = block;
@@ -139,7 +147,7 @@ final class TestingNodes implements AutoCloseable {
                 server_tags: ["az:%s"]
                 listen: "127.0.0.1:%d"
                 http: "127.0.0.1:-1"
-                jetstream { store_dir: "%s", unique_tag: "az:", max_file: 1G }
+                jetstream { store_dir: "%s", unique_tag: "az:", max_file: 1G%s }
                 %s
                 %s
                 %s
@@ -148,6 +156,7 @@ final class TestingNodes implements AutoCloseable {
                         "abcde".charAt(node),
                         clients.get(node),
                         home.resolve("store"),
+                        jetStream,
                         encryption,
                         accounts + settings,
                         clustered ? cluster : ""));

@@ -1,7 +1,6 @@
 package io.penstock.consensus.link;
 
 import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -189,10 +188,10 @@ final class FileChannel {
 
         /** Makes the chunk asked for the present one and asks for the next. */
         private void turn() throws IOException {
-            DataInputStream answer = new DataInputStream(new ByteArrayInputStream(await()));
-            byte code = answer.readByte();
-            long number = answer.readLong();
-            byte[] rest = answer.readAllBytes();
+            byte[] answer = await();
+            byte code = answer[0];
+            long number = ByteBuffer.wrap(answer).getLong(1);
+            ByteArrayInputStream rest = new ByteArrayInputStream(answer, 1 + Long.BYTES, answer.length);
             coming = null;
             switch (code) {
                 case MORE ->
@@ -201,10 +200,10 @@ final class FileChannel {
                 case LAST -> {}
                 case MISSING -> throw new NoSuchFileException(file);
                 default ->
-                    throw new IOException(
-                            "reading " + file + " of " + peer + ": " + new String(rest, StandardCharsets.UTF_8));
+                    throw new IOException("reading " + file + " of " + peer + ": "
+                            + new String(rest.readAllBytes(), StandardCharsets.UTF_8));
             }
-            present = new ByteArrayInputStream(rest);
+            present = rest;
         }
 
         private byte[] await() throws IOException {

@@ -80,6 +80,7 @@ public final class RaftNode implements RaftEngine {
                 new NodeContext.Timing(options.electionMillis(), options.spreadMillis(), options.begunNanos()),
                 new RaftMemory(Runtime.getRuntime().maxMemory()),
                 new NodeContext.Counters(),
+                options.retentionBytes(),
                 options.halt());
         NodeManager.getInstance().addAddress(endpoint());
         options.links().serve(Rpc.CHANNEL, new RequestDispatcher(this::find, votes));
@@ -245,7 +246,7 @@ public final class RaftNode implements RaftEngine {
         if (group == null) {
             throw new NoSuchFileException(path);
         }
-        return group.openFile(path.substring(slash + 1));
+        return group.openFile(peer, path.substring(slash + 1));
     }
 
     private final class Links implements PeerLinks.Listener {

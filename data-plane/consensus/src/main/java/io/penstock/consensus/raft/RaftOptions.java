@@ -5,6 +5,7 @@ import io.penstock.storage.disk.Disk;
 import io.penstock.storage.journal.Journal;
 import java.nio.file.Path;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * What a node's engine works with.
@@ -19,6 +20,7 @@ import java.util.function.Consumer;
  * @param spreadMillis up to so much more between two strikes of the engine's own timers, by the dice; default 300
  * @param begunNanos when this process began, as {@link System#nanoTime} tells: what the one before it promised a leader
  *     holds for an election time-out from then; default now
+ * @param retentionBytes journal that a group may keep for a replica that is away or behind; default none
  * @param halt ends the process when going on would break what was promised: hears why
  */
 public record RaftOptions(
@@ -30,17 +32,24 @@ public record RaftOptions(
         int electionMillis,
         int spreadMillis,
         long begunNanos,
+        LongSupplier retentionBytes,
         Consumer<String> halt) {
     public RaftOptions(
             String node, Path directory, Disk disk, Journal journal, PeerLinks links, Consumer<String> halt) {
-        this(node, directory, disk, journal, links, 1_200, 300, System.nanoTime(), halt);
+        this(node, directory, disk, journal, links, 1_200, 300, System.nanoTime(), () -> 0, halt);
     }
 
     public RaftOptions withElection(int millis, int spread) {
-        return new RaftOptions(node, directory, disk, journal, links, millis, spread, begunNanos, halt);
+        return new RaftOptions(node, directory, disk, journal, links, millis, spread, begunNanos, retentionBytes, halt);
     }
 
     public RaftOptions begunAt(long nanos) {
-        return new RaftOptions(node, directory, disk, journal, links, electionMillis, spreadMillis, nanos, halt);
+        return new RaftOptions(
+                node, directory, disk, journal, links, electionMillis, spreadMillis, nanos, retentionBytes, halt);
+    }
+
+    public RaftOptions withRetention(LongSupplier bytes) {
+        return new RaftOptions(
+                node, directory, disk, journal, links, electionMillis, spreadMillis, begunNanos, bytes, halt);
     }
 }

@@ -18,7 +18,11 @@ public final class PeerViews {
                 replica.offline(),
                 Math.max(0, replica.lastSeenNanos()),
                 Math.max(0, replica.lag()),
-                shortName(replica.node()));
+                shortName(replica.node()),
+                // Not bytes: they would show the size of other accounts' streams in the group.
+                replica.snapshot() == null || replica.offline()
+                        ? null
+                        : replica.snapshot().percent());
     }
 
     /** The short name of a node that requests and answers use for it. */

@@ -197,6 +197,12 @@ public final class ClusterReports {
         return readiness.problem();
     }
 
+    /** Why a rolling restart must not stop the next node yet, or null. */
+    public String notCaughtUp() {
+        String problem = problem() != null ? problem() : behind();
+        return problem != null ? problem : readiness.catchingUp();
+    }
+
     /**
      * The groups of this node, as {@code /raftz} shows them.
      *

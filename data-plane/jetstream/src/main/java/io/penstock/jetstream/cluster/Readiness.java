@@ -12,6 +12,7 @@ import io.penstock.jetstream.cluster.placement.GroupPlacer;
 import io.penstock.jetstream.cluster.placement.Placement;
 import io.penstock.jetstream.cluster.placement.PlacementCandidates;
 import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.jetstream.host.HostedGroup;
 import java.util.List;
 
 /**
@@ -63,6 +64,20 @@ public final class Readiness {
         }
         String missing = machine.leading() ? missing(state) : null;
         return missing != null ? missing : leaderless(state);
+    }
+
+    /** Names a replica of this node that does not vote yet or has not applied what its leader committed; else null. */
+    String catchingUp() {
+        for (GroupEntry entry : machine.state().groups().values()) {
+            HostedGroup replica = hosts.groups().replica(entry.name());
+            if (entry.target().contains(settings.name())
+                    && (replica == null
+                            || !replica.context().current()
+                            || entry.rejoining().contains(settings.name()))) {
+                return "this server is catching up in group " + entry.name();
+            }
+        }
+        return null;
     }
 
     private String missing(MetaState state) {

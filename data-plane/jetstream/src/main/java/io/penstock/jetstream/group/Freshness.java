@@ -28,7 +28,10 @@ public final class Freshness {
     private final ReplicatedLog log;
     private final Runnable changed;
     private Role role = Role.STOPPED;
-    private boolean current;
+
+    /** Read by other threads too. */
+    private volatile boolean current;
+
     private boolean asking;
     private GroupLoop.Timer timer;
 

@@ -106,17 +106,18 @@ public final class HostedGroup {
         streams().close();
     }
 
-    /** Goes on with other files: a copy of another replica's. */
+    /** Replaces this group's files with a snapshot from another replica. */
     public void replaceStreams(GroupSnapshots.Replacement replacement) throws IOException {
         if (leading()) {
             throw new IllegalStateException("group " + name() + " is led here and needs no copy");
         }
         LOG.info("group {}: goes on with a copy from another replica", name());
+        repairs.beforeSnapshot();
         closeStreams();
-        repairs.forget();
         comparison.forget();
         replacement.run();
         streams().recover();
+        counts.snapshots.increment();
     }
 
     /** A stream that came out of a backup is at work from now on. */
@@ -275,6 +276,7 @@ public final class HostedGroup {
         @Override
         public void freshnessChanged() {
             leaders.reconfigureAll();
+            repairs.discardUnfinished();
         }
 
         @Override

@@ -13,6 +13,7 @@ import io.penstock.storage.disk.Disk;
 import io.penstock.storage.journal.Journal;
 import io.penstock.storage.journal.JournalOptions;
 import io.penstock.storage.journal.SyncPolicy;
+import io.penstock.storage.store.CopyThrottle;
 import io.penstock.storage.store.StoreDirectory;
 import io.penstock.storage.store.StoreOptions;
 import java.io.IOException;
@@ -82,7 +83,8 @@ public final class NodeStorage {
         for (int i = 0; i < logs; i++) {
             solos.add(new SoloStorage(i, loops.get(i % loops.size()), disk, journal, storeOptions, events));
         }
-        room = new DiskRoom(disk, directory, journal::writtenBytes, journal::bytes, JOURNAL_LIMIT, this::hurry);
+        room = new DiskRoom(
+                disk, directory, journal::writtenBytes, journal::uncheckpointedBytes, JOURNAL_LIMIT, this::hurry);
         watch = Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().name("disk-watch").daemon().factory());
         room.look();
@@ -101,7 +103,7 @@ public final class NodeStorage {
     }
 
     /** Makes the placement groups of one loop. */
-    public PlacementGroups placementGroups(GroupHost host, RaftEngine raft) {
+    public PlacementGroups placementGroups(GroupHost host, RaftEngine raft, CopyThrottle throttle) {
         Path directory = host.options().storeDirectory().resolve("groups");
         return new PlacementGroups(
                 host,
@@ -112,7 +114,8 @@ public final class NodeStorage {
                 CheckpointPolicy.DEFAULT,
                 events,
                 room,
-                storeOptions);
+                storeOptions,
+                throttle);
     }
 
     /** The directories of the solo logs' streams. */

@@ -15,6 +15,7 @@ import io.penstock.jetstream.repair.GroupSnapshots;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StorageListener;
 import io.penstock.storage.disk.Disk;
+import io.penstock.storage.store.CopyThrottle;
 import io.penstock.storage.store.StoreDirectory;
 import io.penstock.storage.store.StoreOptions;
 import java.io.IOException;
@@ -51,6 +52,7 @@ public final class PlacementGroups implements GroupHosting {
     private final StorageListener events;
     private final DiskSpace room;
     private final StoreOptions storeOptions;
+    private final CopyThrottle throttle;
     private final TreeMap<String, Open> groups = new TreeMap<>();
 
     /**
@@ -68,7 +70,8 @@ public final class PlacementGroups implements GroupHosting {
             CheckpointPolicy policy,
             StorageListener events,
             DiskSpace room,
-            StoreOptions storeOptions) {
+            StoreOptions storeOptions,
+            CopyThrottle throttle) {
         this.host = host;
         this.raft = raft;
         this.disk = disk;
@@ -78,6 +81,7 @@ public final class PlacementGroups implements GroupHosting {
         this.events = events;
         this.room = room;
         this.storeOptions = storeOptions;
+        this.throttle = throttle;
     }
 
     @Override
@@ -96,7 +100,7 @@ public final class PlacementGroups implements GroupHosting {
         }
         DamagedStreams damage = new DamagedStreams(events);
         StoreDirectory stores = StoreDirectory.open(disk, directory.resolve(group), storeOptions, damage);
-        GroupSnapshots snapshots = new GroupSnapshots(stores.transfer());
+        GroupSnapshots snapshots = new GroupSnapshots(stores.transfer(), throttle);
         List<String> voters = lost ? List.of() : assignment.initialVoters();
         RaftGroup log = raft.open(group, host.loop(), voters, snapshots);
         log.preferLeaders(assignment.ranked());
@@ -105,7 +109,12 @@ public final class PlacementGroups implements GroupHosting {
         HostedGroup hosted = host.open(group, log, stores, parts);
         snapshots.of(hosted::replaceStreams);
         hosted.copies(new GroupCopies(
-                hosted.context(), host.hosts().groups(), stores.transfer(), parts, PlacementGroups::background));
+                hosted.context(),
+                host.hosts().groups(),
+                stores.transfer(),
+                throttle,
+                parts,
+                PlacementGroups::background));
         damage.of(hosted);
         stores.chunkManifestsWhen(host::mayChunkManifests);
         groups.put(group, new Open(log, stores, checkpointer));

@@ -26,5 +26,8 @@ public interface Copies {
     void unmendable(Set<Long> ids);
 
     /** At the leader: reads a piece of a file that was described; empty at its end. */
-    byte[] read(String file, long offset) throws IOException;
+    CompletionStage<byte[]> read(String file, long offset);
+
+    /** Deletes what interrupted snapshots and repairs have left. */
+    void discardUnfinished() throws IOException;
 }

@@ -4,6 +4,7 @@ import io.penstock.jetstream.group.CheckpointParts;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.PeerQuestion;
 import io.penstock.jetstream.group.PeerRequests;
+import io.penstock.storage.store.CopyThrottle;
 import io.penstock.storage.store.StoreTransfer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -26,6 +27,7 @@ public final class GroupCopies implements Copies {
     private static final long PATIENCE_SECONDS = 60;
 
     private final StoreTransfer transfer;
+    private final CopyThrottle throttle;
     private final CheckpointParts parts;
 
     /** Runs what waits for disk and network. */
@@ -38,11 +40,13 @@ public final class GroupCopies implements Copies {
             GroupContext group,
             PeerRequests peers,
             StoreTransfer transfer,
+            CopyThrottle throttle,
             CheckpointParts parts,
             Executor background) {
         this.group = group;
         this.peers = peers;
         this.transfer = transfer;
+        this.throttle = throttle;
         this.parts = parts;
         this.background = background;
     }
@@ -60,7 +64,7 @@ public final class GroupCopies implements Copies {
             String name = null;
             Exception failure = null;
             try {
-                name = transfer.fetchOne(new Remote(leader, id, index), purpose);
+                name = transfer.fetchOne(new Remote(leader, id, index), purpose, throttle);
             } catch (IOException | RuntimeException e) {
                 failure = e;
             }
@@ -201,7 +205,16 @@ public final class GroupCopies implements Copies {
     }
 
     @Override
-    public byte[] read(String file, long offset) throws IOException {
+    public void discardUnfinished() throws IOException {
+        transfer.discardUnfinished();
+    }
+
+    @Override
+    public CompletionStage<byte[]> read(String file, long offset) {
+        return CompletableFuture.supplyAsync(() -> readPiece(file, offset), background);
+    }
+
+    private byte[] readPiece(String file, long offset) {
         try (InputStream in = transfer.open(file)) {
             in.skipNBytes(offset);
             byte[] piece = in.readNBytes(PIECE);
@@ -211,6 +224,8 @@ public final class GroupCopies implements Copies {
             return answer;
         } catch (NoSuchFileException e) {
             return new byte[] {0};
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

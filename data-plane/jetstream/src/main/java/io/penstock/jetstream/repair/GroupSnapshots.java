@@ -1,6 +1,8 @@
 package io.penstock.jetstream.repair;
 
+import io.penstock.consensus.SnapshotProgress;
 import io.penstock.consensus.Snapshots;
+import io.penstock.storage.store.CopyThrottle;
 import io.penstock.storage.store.StoreTransfer;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,11 +24,13 @@ public final class GroupSnapshots implements Snapshots {
     }
 
     private final StoreTransfer transfer;
+    private final CopyThrottle throttle;
 
     /** Owned by the loop. */
     private Installer installer;
 
-    public GroupSnapshots(StoreTransfer transfer) {
+    public GroupSnapshots(StoreTransfer transfer, CopyThrottle throttle) {
+        this.throttle = throttle;
         this.transfer = transfer;
     }
 
@@ -47,17 +51,29 @@ public final class GroupSnapshots implements Snapshots {
 
     @Override
     public Staged fetch(Fetcher fetcher) throws IOException {
-        transfer.fetch(new StoreTransfer.Source() {
-            @Override
-            public byte[] manifest() throws IOException {
-                return fetcher.manifest();
-            }
+        transfer.fetch(
+                new StoreTransfer.Source() {
+                    @Override
+                    public byte[] manifest() throws IOException {
+                        return fetcher.manifest();
+                    }
 
-            @Override
-            public InputStream open(String file) throws IOException {
-                return fetcher.open(file);
-            }
-        });
+                    @Override
+                    public InputStream open(String file) throws IOException {
+                        return fetcher.open(file);
+                    }
+
+                    @Override
+                    public long snapshotIndex() {
+                        return fetcher.index();
+                    }
+
+                    @Override
+                    public void progress(long bytes, long totalBytes) {
+                        fetcher.progress(new SnapshotProgress(bytes, totalBytes));
+                    }
+                },
+                throttle);
         return new Copy();
     }
 
@@ -70,9 +86,9 @@ public final class GroupSnapshots implements Snapshots {
         @Override
         public void discard() {
             try {
-                transfer.discard();
+                transfer.unmark();
             } catch (IOException e) {
-                // The next copy, or the next start, removes it.
+
                 LOG.warn("a copy of a group that is not needed cannot be removed: {}", e.toString());
             }
         }

@@ -7,6 +7,7 @@ public final class RepairCounts {
     final LongAdder diverged = new LongAdder();
     final LongAdder repaired = new LongAdder();
     public final LongAdder damaged = new LongAdder();
+    public final LongAdder snapshots = new LongAdder();
     final LongAdder undecided = new LongAdder();
     final LongAdder unmendable = new LongAdder();
     final LongAdder lost = new LongAdder();

@@ -2,8 +2,6 @@ package io.penstock.jetstream.repair;
 
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.PeerQuestion;
-import io.penstock.storage.StorageException;
-import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -31,12 +29,8 @@ public final class RepairRequests {
         if (copies == null || !group.leading() || group.streams().repairing(question.stream())) {
             return PeerQuestion.failed("has no sound copy to give");
         }
-        try {
-            return question.kind() == PeerQuestion.Kind.DESCRIBE
-                    ? copies.describe(question.stream(), question.number())
-                    : CompletableFuture.completedFuture(copies.read(question.file(), question.number()));
-        } catch (IOException | StorageException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return question.kind() == PeerQuestion.Kind.DESCRIBE
+                ? copies.describe(question.stream(), question.number())
+                : copies.read(question.file(), question.number());
     }
 }

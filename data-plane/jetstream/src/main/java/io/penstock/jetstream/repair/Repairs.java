@@ -27,8 +27,13 @@ public final class Repairs {
     private static final long RETRY_PAUSE = 2_000_000_000L;
     private static final long LONGEST_RETRY_PAUSE = 3_600_000_000_000L;
 
+    /** A larger stream keeps applying the log while most of its copy is staged, and stops only for the rest. */
+    private static final long MAX_STOPPED_STREAM_BYTES = 32L << 20;
+
     private enum State implements Lifecycle.State<State> {
         IDLE,
+        /** A first copy is fetched while the stream applies the log. */
+        STAGING,
         FETCHING,
         /** The stream that is being fetched went on meanwhile: the copy does not fit it any more. */
         OVERTAKEN;
@@ -36,7 +41,8 @@ public final class Repairs {
         @Override
         public Set<State> successors() {
             return switch (this) {
-                case IDLE -> Set.of(FETCHING);
+                case IDLE -> Set.of(STAGING, FETCHING);
+                case STAGING -> Set.of(IDLE);
                 case FETCHING -> Set.of(OVERTAKEN, IDLE);
                 case OVERTAKEN -> Set.of(IDLE);
             };
@@ -135,6 +141,9 @@ public final class Repairs {
         }
         wanted.put(id, new Need(purpose, reason));
         LOG.error("group {}: stream {} needs a copy from another replica: {}", group.name(), id, reason);
+        if (purpose == Purpose.REPLACE) {
+            group.streams().markDiverged(id);
+        }
         changed.accept(group.streams().get(id));
         go();
     }
@@ -178,6 +187,7 @@ public final class Repairs {
         StreamSet streams = group.streams();
         wanted.entrySet().removeIf(e -> e.getValue().purpose == Purpose.MEND && streams.get(e.getKey()) == null);
         if (wanted.isEmpty() || group.isStopped()) {
+            discardUnfinished();
             return;
         }
         later();
@@ -190,7 +200,7 @@ public final class Repairs {
             wanted.entrySet().stream()
                     .filter(e -> e.getValue().pause == 0 || now - e.getValue().triedAt >= e.getValue().pause)
                     .findFirst()
-                    .ifPresent(e -> fetch(e.getKey(), e.getValue().purpose));
+                    .ifPresent(e -> begin(e.getKey(), e.getValue()));
         }
     }
 
@@ -201,6 +211,48 @@ public final class Repairs {
             } else {
                 succession.handOn(raft, "");
             }
+        }
+    }
+
+    private void begin(long id, Need need) {
+        StreamMachine stream = group.streams().get(id);
+        if (stream == null || stream.failure() != null || stream.store().state().bytes() <= MAX_STOPPED_STREAM_BYTES) {
+            fetch(id, need.purpose);
+            return;
+        }
+        life.transitionTo(State.STAGING);
+        copies.fetch(id, group.log().appliedIndex(), need.purpose, (name, failure) -> {
+            life.transitionTo(State.IDLE);
+            if (group.isStopped() || group.leading() || wanted.get(id) != need) {
+                return;
+            }
+            if (failure == null) {
+                fetch(id, need.purpose);
+            } else {
+                postpone(id, need, failure.toString(), failure instanceof DamagedCopyException);
+            }
+        });
+    }
+
+    /** Lets other streams go first. The next try waits longer if the source is damaged too. */
+    private void postpone(long id, Need need, String reason, boolean backOff) {
+        LOG.warn("group {}: no copy of stream {} yet: {}", group.name(), id, reason);
+        if (backOff) {
+            need.pause = Math.clamp(need.pause * 2, RETRY_PAUSE, LONGEST_RETRY_PAUSE);
+            need.triedAt = group.loop().steady();
+        }
+        wanted.putLast(id, need);
+    }
+
+    /** Frees the disk space of interrupted copies once none can be needed. */
+    public void discardUnfinished() {
+        if (copies == null || !wanted.isEmpty() || !life.is(State.IDLE) || !group.current()) {
+            return;
+        }
+        try {
+            copies.discardUnfinished();
+        } catch (IOException e) {
+            LOG.warn("group {}: an unfinished copy cannot be deleted: {}", group.name(), e.toString());
         }
     }
 
@@ -228,17 +280,8 @@ public final class Repairs {
             return;
         }
         if (failure != null || group.streams().overflown(id)) {
-            LOG.warn(
-                    "group {}: no copy of stream {} yet: {}",
-                    group.name(),
-                    id,
-                    failure == null ? "too much came meanwhile" : failure.toString());
-            if (resume(id) && failure instanceof DamagedCopyException) {
-                need.pause = Math.clamp(need.pause * 2, RETRY_PAUSE, LONGEST_RETRY_PAUSE);
-                need.triedAt = group.loop().steady();
-            }
-            // Another stream first, if there is one.
-            wanted.putLast(id, need);
+            String reason = failure == null ? "too much came meanwhile" : failure.toString();
+            postpone(id, need, reason, resume(id) && failure instanceof DamagedCopyException);
             return;
         }
         try {
@@ -258,9 +301,9 @@ public final class Repairs {
         go();
     }
 
-    /** The stream was deleted, or all were replaced: what was wanted is not any more. */
-    public void forget() {
-        wanted.clear();
+    /** A snapshot replaces the streams that could not be opened. The others keep their segments, and need their repair. */
+    public void beforeSnapshot() {
+        wanted.keySet().removeIf(id -> group.streams().get(id) == null);
     }
 
     public boolean idle() {

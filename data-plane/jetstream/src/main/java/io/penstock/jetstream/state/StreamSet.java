@@ -13,7 +13,9 @@ import io.penstock.storage.StreamStore;
 import io.penstock.storage.store.StoreNames;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.slf4j.Logger;
@@ -52,6 +54,9 @@ public final class StreamSet {
 
     /** Streams without replicas that cannot be opened, until a stream of the same name is created. */
     private final List<StoreFactory.StoredStream> unopened = new ArrayList<>();
+
+    /** Streams that differ from the other replicas, until they are replaced or deleted. */
+    private final Set<Long> diverged = new HashSet<>();
 
     /** The ids of {@link #streams}, in order. */
     private final LongTable ids = LongTable.ofWidth(1);
@@ -286,6 +291,17 @@ public final class StreamSet {
         }
     }
 
+    /** Keeps a stream from answering reads until a copy replaces it. */
+    public void markDiverged(long id) {
+        if (streams.containsKey(id)) {
+            diverged.add(id);
+        }
+    }
+
+    public boolean diverged(long id) {
+        return diverged.contains(id);
+    }
+
     /** Whether a stream waits for a copy. */
     public boolean repairing(long id) {
         return backlogs.containsKey(id);
@@ -369,6 +385,7 @@ public final class StreamSet {
 
     private void remove(StreamMachine stream) {
         streams.remove(stream.id());
+        diverged.remove(stream.id());
         ids.removeKey(stream.id());
         byGeneration.remove(stream.generation(), stream);
         countReplicated(-stream.replicatedConsumers());

@@ -48,7 +48,10 @@ final class StreamReplica implements StreamEvents {
 
     /** Whether what is held here is whole, and close to the leader's. */
     boolean readable() {
-        return group.current() && machine.failure() == null && machine.phase() != Phase.IMPORTING;
+        return group.current()
+                && machine.failure() == null
+                && !group.streams().diverged(machine.id())
+                && machine.phase() != Phase.IMPORTING;
     }
 
     /**

@@ -58,6 +58,8 @@ final class JetStreamReader extends BlockReader {
             case "loops" -> draft.loops = loops(value);
             case "max_buffered_size" -> draft.bufferedBytes = size(key, value, draft.bufferedBytes);
             case "max_buffered_msgs" -> draft.bufferedMessages = Values.small(key, value);
+            case "log_retention" -> draft.logRetention = notNegative(key, value, draft.logRetention);
+            case "copy_rate" -> draft.copyRate = copyRate(key, value);
             case "request_queue_limit" -> draft.requests = Values.whole(value);
             case "info_queue_limit" -> draft.infoRequests = Values.whole(value);
             case "key", "ek", "encryption_key" -> draft.key = Values.text(value);
@@ -149,6 +151,24 @@ final class JetStreamReader extends BlockReader {
         return size.isPresent() ? size.getAsLong() : otherwise;
     }
 
+    private static long notNegative(String key, ConfigValue value, long otherwise) throws ConfigException {
+        long size = size(key, value, otherwise);
+        if (size < 0) {
+            throw new ConfigException(value.position(), key + " must not be negative");
+        }
+        return size;
+    }
+
+    private long copyRate(String key, ConfigValue value) throws ConfigException {
+        long rate = notNegative(key, value, draft.copyRate);
+        if (rate > 0 && rate < 1_000_000) {
+            throw new ConfigException(
+                    value.position(),
+                    key + " is in bytes a second and must be at least 1M, or 0 for no limit; got " + rate);
+        }
+        return rate;
+    }
+
     private Duration positive(String key, ConfigValue value) throws ConfigException {
         return Values.duration(key, value, problems);
     }
@@ -220,6 +240,8 @@ final class JetStreamReader extends BlockReader {
         int bufferedMessages;
         long requests;
         long infoRequests;
+        long logRetention = 1L << 30;
+        long copyRate = 128L << 20;
         StoreCipher cipher = StoreCipher.AES;
         String key = "";
         String previousKey = "";
@@ -249,6 +271,7 @@ final class JetStreamReader extends BlockReader {
                             maxAckPending, maxHaAssets, maxRequestBatch, duplicateWindow, defaultMaxConsumers),
                     new JetStreamSettings.Batches(batchPerStream, batchTotal, batchMessages, batchTimeout),
                     queues(),
+                    new JetStreamSettings.CatchUp(logRetention, copyRate),
                     new JetStreamSettings.Encryption(cipher, key, previousKey));
         }
     }

@@ -34,6 +34,7 @@ public record JetStreamSettings(
         Limits limits,
         Batches batches,
         Queues queues,
+        CatchUp catchUp,
         Encryption encryption) {
     public static final int DEFAULT_MAX_CONSUMERS = 1_000;
     public static final Duration DEFAULT_SYNC_INTERVAL = Duration.ofMinutes(2);
@@ -92,4 +93,12 @@ public record JetStreamSettings(
      * @param infoRequests API info requests waiting; as {@code requests} by default
      */
     public record Queues(long bufferedBytes, int bufferedMessages, long requests, long infoRequests) {}
+
+    /**
+     * How replicas catch up.
+     *
+     * @param logRetention bytes of journal kept for a replica that is away; 1 GiB by default
+     * @param copyRate bytes a second that snapshots and repairs fetch to this node, 0 for no limit; 128 MiB by default
+     */
+    public record CatchUp(long logRetention, long copyRate) {}
 }

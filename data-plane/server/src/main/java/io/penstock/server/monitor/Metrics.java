@@ -9,6 +9,7 @@ import io.penstock.broker.ratelimit.Rate;
 import io.penstock.broker.ratelimit.RateLimitStats;
 import io.penstock.claims.RateLimits;
 import io.penstock.consensus.link.VersionRange;
+import io.penstock.jetstream.CatchUpFigures;
 import io.penstock.jetstream.StorageFigures;
 import io.penstock.server.memory.MemoryPlan;
 import io.penstock.server.metering.MeteringFigures;
@@ -188,10 +189,20 @@ final class Metrics {
                     "Streams that conflict with one of another region.",
                     conflicts);
         }
-        storage(jetStream.storage());
+        StorageFigures storage = jetStream.storage();
+        storage(storage);
+        catchUp(storage.catchUp());
         memory.jetStream(jetStream.memory());
         jetStream.latencies().addTo(scrape);
         jetStream.streams().forEach(new StreamMetrics(scrape)::add);
+    }
+
+    private void catchUp(CatchUpFigures figures) {
+        gauge("penstock_catchup_groups", "Groups whose replica on this node is not current.", figures.groupsBehind());
+        gauge("penstock_catchup_remaining_bytes", "Bytes that running snapshots have left.", figures.remainingBytes());
+        counter("penstock_catchup_fetched_bytes", "Bytes fetched by snapshots and repairs.", figures.fetchedBytes());
+        counter("penstock_catchup_snapshots", "Snapshots of groups installed.", figures.snapshots());
+        gauge("penstock_journal_retained_bytes", "Checkpointed journal kept for replication.", figures.retainedBytes());
     }
 
     private void storage(StorageFigures figures) {

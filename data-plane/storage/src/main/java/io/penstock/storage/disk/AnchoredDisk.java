@@ -101,6 +101,12 @@ public final class AnchoredDisk extends ForwardingDisk {
     }
 
     @Override
+    public void link(Path existing, Path link) throws IOException {
+        check();
+        disk.link(existing, link);
+    }
+
+    @Override
     public void delete(Path path) throws IOException {
         check();
         disk.delete(path);

@@ -51,6 +51,9 @@ public interface Disk {
     /** Gives a file or directory another name, replacing a file of that name, at once and whole. */
     void rename(Path from, Path to) throws IOException;
 
+    /** Creates a hard link to an existing file. */
+    void link(Path existing, Path link) throws IOException;
+
     void delete(Path path) throws IOException;
 
     /** Makes creations, renames and deletions in a directory durable. */

@@ -10,7 +10,12 @@ public final class DiskStreams {
     private DiskStreams() {}
 
     public static InputStream input(DiskFile file) {
-        return new Input(file);
+        return input(file, 0, Long.MAX_VALUE);
+    }
+
+    /** Reads the bytes from one position up to another, or up to the end of the file. */
+    public static InputStream input(DiskFile file, long from, long to) {
+        return new Input(file, from, to);
     }
 
     public static OutputStream output(DiskFile file) {
@@ -19,10 +24,20 @@ public final class DiskStreams {
 
     private static final class Input extends InputStream {
         private final DiskFile file;
+        private final long end;
         private long position;
 
-        Input(DiskFile file) {
+        Input(DiskFile file, long position, long end) {
             this.file = file;
+            this.position = position;
+            this.end = end;
+        }
+
+        @Override
+        public long skip(long bytes) throws IOException {
+            long skipped = Math.max(0, Math.min(bytes, Math.min(end, file.size()) - position));
+            position += skipped;
+            return skipped;
         }
 
         @Override
@@ -36,7 +51,10 @@ public final class DiskStreams {
             if (length == 0) {
                 return 0;
             }
-            int read = file.read(ByteBuffer.wrap(target, offset, length), position);
+            if (position >= end) {
+                return -1;
+            }
+            int read = file.read(ByteBuffer.wrap(target, offset, (int) Math.min(length, end - position)), position);
             position += Math.max(read, 0);
             return read;
         }

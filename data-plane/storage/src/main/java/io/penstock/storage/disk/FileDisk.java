@@ -65,6 +65,11 @@ public final class FileDisk implements Disk {
     }
 
     @Override
+    public void link(Path existing, Path link) throws IOException {
+        Files.createLink(link, existing);
+    }
+
+    @Override
     public void delete(Path path) throws IOException {
         Files.delete(path);
     }

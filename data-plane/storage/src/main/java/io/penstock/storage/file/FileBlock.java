@@ -508,6 +508,7 @@ final class FileBlock extends Block {
     @Override
     public void erase(int ordinal) {
         store.obsolete.noteErased(sequenceAt(ordinal));
+        SegmentFiles.markErased(context.disk, store.directory, context.events);
         if (packed) {
             erasing = true;
             erased(ordinal);

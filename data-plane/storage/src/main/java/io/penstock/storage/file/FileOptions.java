@@ -7,7 +7,7 @@ public record FileOptions(int segmentBytes, int flushBytes, int tailBytes, int o
     private static final int MANY_SEGMENTS = 16;
 
     /** Plain bytes of a block of a compressed segment: a message read at random costs a block unpacked. */
-    int blockBytes() {
+    public int blockBytes() {
         return Math.min(PackedFormat.MOST_BLOCK / 2, segmentBytes / 4);
     }
 

@@ -188,6 +188,11 @@ public final class FileStreamStore extends BlockStore {
         readFailures.retry();
     }
 
+    /** The bytes that a record of this length counts for. */
+    public static long countedBytes(int recordLength, boolean headers) {
+        return FileBlock.sizeOf(recordLength, headers);
+    }
+
     @Override
     public long sizeOf(int subjectLength, int headersLength, int payloadLength) {
         return (long) FileBlock.MESSAGE_OVERHEAD

@@ -94,6 +94,11 @@ final class GroupState {
         return last < first ? Long.MAX_VALUE : ring[slot(first)] >>> 32;
     }
 
+    /** Location of the first entry kept above an index, {@link #NONE} when there is none. */
+    synchronized long locationAbove(long index) {
+        return location(Math.max(first, index + 1));
+    }
+
     /** Index of the first entry in [first, last] whose place is unknown, 0 when all are known. */
     synchronized long firstMissing() {
         for (long index = first; index <= last; index++) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -84,6 +85,26 @@ public final class Journal implements AutoCloseable {
             sum += segment.end;
         }
         return sum;
+    }
+
+    /** Bytes of the segments that wait for a checkpoint, without those that are only retained for replication. */
+    public long uncheckpointedBytes() {
+        Map.Entry<Long, Segment> newest = segments.lastEntry();
+        long oldest = newest == null ? 0 : newest.getKey();
+        for (JournalGroup group : groups.values()) {
+            long location = group.firstUncheckpointed();
+            oldest = location == GroupState.NONE ? oldest : Math.min(oldest, location >>> 32);
+        }
+        return bytesFrom(oldest << 32);
+    }
+
+    /** Bytes from a location to the journal's end. */
+    long bytesFrom(long location) {
+        long sum = 0;
+        for (Segment segment : segments.tailMap(location >>> 32).values()) {
+            sum += segment.end;
+        }
+        return Math.max(0, sum - (int) location);
     }
 
     public int segmentCount() {

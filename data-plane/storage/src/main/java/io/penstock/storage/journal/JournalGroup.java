@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,8 @@ public final class JournalGroup {
     private long nextIndex;
 
     private volatile JournalListener listener;
+
+    private final AtomicLong checkpointed = new AtomicLong();
 
     JournalGroup(Journal journal, GroupState state) {
         this.journal = journal;
@@ -159,6 +162,21 @@ public final class JournalGroup {
         }
     }
 
+    /** Notes that entries up to an index wait for no checkpoint, although they are not truncated yet. */
+    public void checkpointed(long index) {
+        checkpointed.accumulateAndGet(index, Math::max);
+    }
+
+    long firstUncheckpointed() {
+        return state.locationAbove(checkpointed.get());
+    }
+
+    /** Bytes that all groups have written since this group's first entry, which the journal keeps for it. */
+    public long retainedBytes() {
+        long location = state.locationAbove(0);
+        return location == GroupState.NONE ? 0 : journal.bytesFrom(location);
+    }
+
     /** Removes the entries above {@code lastKept}; on disk when it returns. */
     public void truncateSuffix(long lastKept) {
         control(Kind.SUFFIX, 0, lastKept, Append.EMPTY);
@@ -167,6 +185,7 @@ public final class JournalGroup {
     /** Empties the log, which goes on at {@code nextEntry}; on disk when it returns. */
     public void reset(long nextEntry) {
         control(Kind.RESET, 0, nextEntry, Append.EMPTY);
+        checkpointed.set(0);
     }
 
     /**

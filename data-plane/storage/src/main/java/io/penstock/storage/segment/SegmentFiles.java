@@ -15,6 +15,9 @@ public final class SegmentFiles {
     public static final String PACKED = ".sg2";
     static final String INDEX = ".idx";
 
+    /** An empty file in the directory of a stream from which a message was ever erased. */
+    public static final String ERASED = "erased";
+
     private SegmentFiles() {}
 
     public static String name(long id, boolean packed) {
@@ -74,5 +77,17 @@ public final class SegmentFiles {
             throw new NoSuchFileException(path.toString());
         }
         return PackedFile.open(disk.openRead(path), path, events, unpacked);
+    }
+
+    /** Creates the {@link #ERASED} file, which the next checkpoint makes durable. */
+    public static void markErased(Disk disk, Path directory, StorageListener events) {
+        Path mark = directory.resolve(ERASED);
+        try {
+            if (!disk.exists(mark)) {
+                disk.open(mark).close();
+            }
+        } catch (IOException e) {
+            events.writeFailed(mark.toString(), e);
+        }
     }
 }

@@ -38,15 +38,23 @@ final class SegmentCheck {
 
     private Flaw flaw;
 
-    private SegmentCheck(long incarnation, Manifest.BlockEntry block) {
+    private SegmentCheck(long incarnation, Manifest.BlockEntry block, byte[] bytes) {
         this.block = block;
         this.header = RecordFormat.fileHeader(incarnation, block.id());
-        this.bytes = new byte[block.length()];
+        this.bytes = bytes;
+    }
+
+    /** Verifies a segment that is in memory. */
+    static SegmentCheck of(long incarnation, Manifest.BlockEntry block, BlockIndex index, byte[] bytes) {
+        SegmentCheck check = new SegmentCheck(incarnation, block, bytes);
+        check.index = index;
+        check.lookUp();
+        return check;
     }
 
     static SegmentCheck of(StoreContext context, Path directory, long incarnation, Manifest.BlockEntry block)
             throws IOException {
-        SegmentCheck check = new SegmentCheck(incarnation, block);
+        SegmentCheck check = new SegmentCheck(incarnation, block, new byte[block.length()]);
         check.read(context, directory.resolve(block.segmentName()));
         check.index = index(context, directory, incarnation, block);
         if (check.index == null) {
@@ -75,7 +83,8 @@ final class SegmentCheck {
         }
     }
 
-    private static BlockIndex index(StoreContext context, Path directory, long incarnation, Manifest.BlockEntry block)
+    /** Reads a segment's index; null when it is missing or damaged. */
+    static BlockIndex index(StoreContext context, Path directory, long incarnation, Manifest.BlockEntry block)
             throws IOException {
         try {
             byte[] encoded = block.index().length > 0
@@ -145,11 +154,6 @@ final class SegmentCheck {
     /** Null when the file is sound. */
     Flaw flaw() {
         return flaw;
-    }
-
-    /** Whether it is known which messages cannot be read. */
-    boolean knowsWhatIsLost() {
-        return index != null;
     }
 
     /** Whether {@link #bytes} has every message, whatever is wrong with the file. */

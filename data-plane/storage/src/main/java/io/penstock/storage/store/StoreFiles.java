@@ -25,6 +25,7 @@ final class StoreFiles {
         Set<String> known = new HashSet<>();
         known.add(Manifest.NAME);
         known.add(Manifest.COPY);
+        known.add(SegmentFiles.ERASED);
         for (Manifest.BlockEntry block : manifest.blocks()) {
             known.add(block.segmentName());
             known.add(SegmentFiles.indexName(block.id()));
@@ -44,7 +45,8 @@ final class StoreFiles {
                 || RunFiles.isOne(name)
                 || ChunkTable.isChunkFile(name)
                 || name.equals(Manifest.NAME + Manifest.TEMPORARY)
-                || name.equals(Manifest.COPY + Manifest.TEMPORARY);
+                || name.equals(Manifest.COPY + Manifest.TEMPORARY)
+                || name.equals(SegmentFiles.ERASED);
         if (ours && !context.disk.isDirectory(path)) {
             context.disk.delete(path);
         } else {

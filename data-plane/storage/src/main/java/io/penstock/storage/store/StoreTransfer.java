@@ -5,30 +5,29 @@ import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.storage.CorruptRecordException;
 import io.penstock.storage.DamagedCopyException;
 import io.penstock.storage.StorageException;
-import io.penstock.storage.codec.Bytes;
-import io.penstock.storage.disk.DiskStreams;
+import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.file.StoreContext;
 import io.penstock.storage.segment.Manifest;
 import io.penstock.storage.segment.SegmentFiles;
 import io.penstock.storage.store.StreamFetch.Damage;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongConsumer;
 
 /**
- * Copies all streams of a node's directory to another node: what their last checkpoints hold, file by file. At the
- * target everything is brought together beside the present state; a marker then says that it is whole, and only then
- * does it take the place of what was there, also after a crash half-way.
- *
- * <p>A file the target has already is not sent again: segments that agree in everything the manifest says are compared
- * by checksum. Every message of a copy is verified, see {@link StreamFetch}.
+ * Copies the checkpoints of a directory's streams to another replica. The target stages what it lacks beside its
+ * present state, see {@link StreamFetch}. A marker then says that the copy is whole, and only then does it replace that
+ * state, also after a crash half-way. A copy that was interrupted resumes.
  */
 public final class StoreTransfer {
     /** The way to the node that has the files. */
@@ -41,6 +40,14 @@ public final class StoreTransfer {
          * @throws NoSuchFileException when it is gone there
          */
         InputStream open(String file) throws IOException;
+
+        /** The log index above which entries are applied to the copy; 0 when it is not known. */
+        default long snapshotIndex() {
+            return 0;
+        }
+
+        /** Reports how many bytes of the source's messages the target has. */
+        default void progress(long bytes, long totalBytes) {}
     }
 
     /** What a copy is for, and so what becomes of messages that are damaged at the source. */
@@ -53,28 +60,23 @@ public final class StoreTransfer {
         REPLACE
     }
 
-    /** Behind the name of a segment: asks the source to verify it. The answer is one of the three bytes below. */
-    static final String VERDICT = ".verdict";
-
-    static final byte SOUND = 0;
-    static final byte DAMAGED = 1;
-
-    /** Damaged, and the source has looked for a sound replica in vain. */
-    static final byte UNMENDABLE = 2;
-
     static final String INCOMING = ".incoming";
     private static final String REPAIR = ".repair";
     private static final String READY = "ready";
-    static final String CHECKSUM = ".crc";
-    private static final int VERSION = 1;
 
-    /** How often the manifest is asked for again because a file was gone. */
-    private static final int TRIES = 20;
+    /** Below the repair directory: links to the segments that a repair replaces. */
+    private static final String REPLACED = ".replaced";
 
     private final StoreContext context;
     private final StoreDirectory directory;
     private final Path root;
-    private volatile Set<Long> unmendable = Set.of();
+    private final CheckpointServer server;
+
+    /** The staging directories that a fetch is writing to. Guarded by itself. */
+    private final Set<String> fetching = new HashSet<>();
+
+    /** Snapshots installed since this replica was last current. */
+    private final AtomicInteger rounds = new AtomicInteger();
 
     /** In what was fetched last, of all streams and of one; written by who fetches, read on the loop. */
     private volatile List<Damage> incomingDamage = List.of();
@@ -85,79 +87,24 @@ public final class StoreTransfer {
         this.context = context;
         this.directory = directory;
         this.root = root;
+        this.server = new CheckpointServer(context, directory::streamDirectories, root);
     }
 
     // --- source ---------------------------------------------------------------------------------------------------
 
     /** Describes the last checkpoints of all streams. Any thread. */
     public byte[] manifest() throws IOException {
-        ByteWriter streams = new ByteWriter(1024);
-        int count = 0;
-        for (Path path : directory.streamDirectories()) {
-            byte[] bytes = soundManifest(path);
-            if (bytes != null) {
-                streams.text32(nameOf(path)).block32(bytes);
-                count++;
-            }
-        }
-        return new ByteWriter(1024).int32(VERSION).int32(count).raw(streams).toBytesWithChecksum();
+        return server.manifests(incarnation -> true);
     }
 
-    private byte[] soundManifest(Path path) throws IOException {
-        try {
-            ManifestFile file = ManifestFile.read(context, path);
-            return file == null ? null : file.manifest().encode();
-        } catch (CorruptRecordException e) {
-            context.events.damaged(path.toString(), 0, "left out of a copy: " + e.getMessage());
-            return null;
-        }
-    }
-
-    private String nameOf(Path path) {
-        return root.relativize(path).toString().replace('\\', '/');
-    }
-
-    /** Opens a file a manifest named, the checksum of one, or the verdict on one. Any thread. */
+    /** Opens one of the files that {@link CheckpointServer} lists. Any thread. */
     public InputStream open(String file) throws IOException {
-        if (file.endsWith(CHECKSUM)) {
-            String name = file.substring(0, file.length() - CHECKSUM.length());
-            int colon = name.lastIndexOf(':');
-            long length = Long.parseLong(name.substring(colon + 1));
-            byte[] answer = new byte[8];
-            Bytes.putLong(answer, 0, StoreFiles.checksum(context, resolve(name.substring(0, colon)), length));
-            return new ByteArrayInputStream(answer);
-        }
-        if (file.endsWith(VERDICT)) {
-            Path segment = resolve(file.substring(0, file.length() - VERDICT.length()));
-            return new ByteArrayInputStream(new byte[] {verdict(segment)});
-        }
-        Path path = resolve(file);
-        if (!context.disk.exists(path)) {
-            throw new NoSuchFileException(file);
-        }
-        return DiskStreams.input(context.disk.openRead(path));
-    }
-
-    private Path resolve(String file) throws IOException {
-        Path path = root.resolve(file).normalize();
-        String name = path.getFileName().toString();
-        if (!path.startsWith(root) || !SegmentFiles.isOne(name) || file.startsWith(".")) {
-            throw new NoSuchFileException(file, null, "not a file of a stream");
-        }
-        return path;
-    }
-
-    /** Verifies a segment that arrived damaged elsewhere; damage is told to the listener, as by a scrub. */
-    private byte verdict(Path segment) throws IOException {
-        if (new StoreScrub(context, read -> {}).sound(segment)) {
-            return SOUND;
-        }
-        return unmendable.contains(StoreDirectory.incarnationOf(segment)) ? UNMENDABLE : DAMAGED;
+        return server.open(file);
     }
 
     /** The incarnations of the streams of which no sound copy is to be waited for. Any thread. */
     public void unmendable(Set<Long> incarnations) {
-        unmendable = Set.copyOf(incarnations);
+        server.unmendable(incarnations);
     }
 
     // --- target ---------------------------------------------------------------------------------------------------
@@ -167,61 +114,80 @@ public final class StoreTransfer {
      *
      * @throws DamagedCopyException when the source is to be mended first
      */
-    public void fetch(Source source) throws IOException {
-        Path incoming = root.resolve(INCOMING);
-        discard();
-        context.disk.createDirectories(incoming);
-        NoSuchFileException gone = null;
-        for (int i = 0; i < TRIES; i++) {
-            Map<String, byte[]> streams = decode(source.manifest());
-            List<Damage> damage = new ArrayList<>();
-            try {
-                for (Map.Entry<String, byte[]> stream : streams.entrySet()) {
-                    stream.setValue(fetchStream(
-                            source, Purpose.CATCH_UP, stream.getKey(), stream.getValue(), incoming, damage));
-                }
-                incomingDamage = damage;
-                removeOthers(incoming, streams);
-                ready(incoming, streams);
-                return;
-            } catch (NoSuchFileException e) {
-                // Compacted or deleted meanwhile: the next manifest does not name it.
-                gone = e;
+    public void fetch(Source source, CopyThrottle throttle) throws IOException {
+        Path incoming = claim(INCOMING);
+        try {
+            unmark();
+            context.disk.createDirectories(incoming);
+            var attempt = new StreamFetch.Attempt(
+                    new CheckpointClient(source), Purpose.CATCH_UP, throttle, rounds.get(), new ArrayList<>());
+            fetchAll(source, attempt, incoming);
+        } finally {
+            release(INCOMING);
+        }
+    }
+
+    private void fetchAll(Source source, StreamFetch.Attempt attempt, Path incoming) throws IOException {
+        List<CheckpointSummary> streams = attempt.client().list();
+        long total = streams.stream().mapToLong(CheckpointSummary::bytes).sum();
+        Marker marker = new Marker(new TreeSet<>(), new TreeMap<>());
+        streams.forEach(stream -> marker.streams.add(stream.name()));
+        removeOthers(incoming, marker.streams);
+        long done = 0;
+        for (CheckpointSummary stream : streams) {
+            String name = stream.name();
+            StagedStream staged = new StagedStream(context, root, incoming, name);
+            Manifest own = ownCheckpoint(staged.own());
+            long before = done;
+            LongConsumer progress = bytes -> source.progress(before + Math.min(bytes, stream.bytes()), total);
+            if (own != null && CheckpointSummary.of(name, own).covers(stream, source.snapshotIndex())) {
+                staged.delete();
+            } else if (!new StreamFetch(context, attempt, name, staged, own, progress).run()) {
+                marker.streams.remove(name);
+            } else {
+                staged.blocks().reversed().stream()
+                        .filter(staged::isLink)
+                        .findFirst()
+                        .ifPresent(tail -> marker.lengths.put(name + "/" + tail.segmentName(), tail.fileBytes()));
+            }
+            done += stream.bytes();
+            source.progress(done, total);
+        }
+        incomingDamage = attempt.damage();
+        ready(incoming, marker);
+    }
+
+    /**
+     * The content of the file that says that a copy is whole.
+     *
+     * @param streams all streams of the copy; one without a staged directory stays as it is
+     * @param lengths of linked segments that the store may have appended to since its checkpoint
+     */
+    private record Marker(Set<String> streams, Map<String, Integer> lengths) {}
+
+    private Manifest ownCheckpoint(Path own) {
+        try {
+            ManifestFile file = context.disk.isDirectory(own) ? ManifestFile.read(context, own) : null;
+            return file == null ? null : file.manifest();
+        } catch (IOException | CorruptRecordException e) {
+            context.events.damaged(own.toString(), 0, "nothing of it is used for a copy: " + e.getMessage());
+            return null;
+        }
+    }
+
+    private Path claim(String staging) throws IOException {
+        synchronized (fetching) {
+            if (!fetching.add(staging)) {
+                throw new IOException("another copy is still being written to " + root.resolve(staging));
             }
         }
-        throw new IOException("the source's files keep changing; last missing: " + gone.getMessage(), gone);
+        return root.resolve(staging);
     }
 
-    private static Map<String, byte[]> decode(byte[] bytes) throws IOException {
-        if (!ByteReader.checksumMatches(bytes)) {
-            throw new IOException("the manifest of the copy is damaged");
+    private void release(String staging) {
+        synchronized (fetching) {
+            fetching.remove(staging);
         }
-        ByteReader in = new ByteReader(bytes);
-        int version = in.int32();
-        if (version != VERSION) {
-            throw new IOException("the manifest of the copy has version " + version + ", this server reads " + VERSION);
-        }
-        Map<String, byte[]> streams = new TreeMap<>();
-        for (int left = in.int32(); left > 0; left--) {
-            streams.put(in.text32(), in.block32());
-        }
-        return streams;
-    }
-
-    /** Answers the manifest of the copy, which differs from the source's where a segment was mended. */
-    private byte[] fetchStream(
-            Source source, Purpose purpose, String name, byte[] bytes, Path base, List<Damage> damage)
-            throws IOException {
-        Manifest manifest = Manifest.decode(bytes);
-        Path own = root.resolve(name).normalize();
-        Path target = base.resolve(name).normalize();
-        if (manifest == null || !own.startsWith(root) || StoreNames.incarnation(target) != manifest.incarnation()) {
-            throw new IOException("the manifest of " + name + " is damaged");
-        }
-        StreamFetch fetch = new StreamFetch(context, source, purpose, name, manifest, own, target);
-        byte[] copied = fetch.run();
-        damage.addAll(fetch.damage());
-        return copied;
     }
 
     /** Damage that came with a copy is this node's from now on. */
@@ -233,30 +199,31 @@ public final class StoreTransfer {
     }
 
     /** What an earlier manifest named and the last one does not. */
-    private void removeOthers(Path incoming, Map<String, byte[]> streams) throws IOException {
+    private void removeOthers(Path incoming, Set<String> streams) throws IOException {
         for (String account : context.disk.list(incoming)) {
             Path home = incoming.resolve(account).resolve(StoreDirectory.STREAMS);
             for (String stream : context.disk.list(home)) {
-                byte[] bytes = streams.get(account + "/" + StoreDirectory.STREAMS + "/" + stream);
-                if (bytes == null) {
+                if (!streams.contains(account + "/" + StoreDirectory.STREAMS + "/" + stream)) {
                     StoreFiles.deleteTree(context, home.resolve(stream));
-                } else {
-                    StoreFiles.removeLeftovers(context, home.resolve(stream), Manifest.decode(bytes));
                 }
             }
         }
     }
 
     /** From here on the copy is what counts. */
-    private void ready(Path incoming, Map<String, byte[]> streams) throws IOException {
+    private void ready(Path incoming, Marker marker) throws IOException {
         for (String account : context.disk.list(incoming)) {
-            context.disk.forceDirectory(incoming.resolve(account).resolve(StoreDirectory.STREAMS));
-            context.disk.forceDirectory(incoming.resolve(account));
+            Path home = incoming.resolve(account).resolve(StoreDirectory.STREAMS);
+            if (context.disk.isDirectory(home)) {
+                context.disk.forceDirectory(home);
+                context.disk.forceDirectory(home.getParent());
+            }
         }
         context.disk.forceDirectory(incoming);
         context.disk.forceDirectory(root);
-        ByteWriter names = new ByteWriter(1024).int32(streams.size());
-        streams.keySet().forEach(names::text32);
+        ByteWriter names = new ByteWriter(1024).int32(marker.streams.size());
+        marker.streams.forEach(names::text32);
+        marker.lengths.forEach((file, length) -> names.text32(file).int32(length));
         context.disk.writeForced(incoming.resolve(READY + Manifest.TEMPORARY), names.toBytesWithChecksum());
         context.disk.rename(incoming.resolve(READY + Manifest.TEMPORARY), incoming.resolve(READY));
     }
@@ -272,76 +239,113 @@ public final class StoreTransfer {
 
     /** Describes the last checkpoint of one stream, as {@link #manifest} does all; any thread. */
     public byte[] manifest(long incarnation) throws IOException {
-        ByteWriter streams = new ByteWriter(1024);
-        int count = 0;
-        for (Path path : directory.streamDirectories()) {
-            byte[] bytes = StoreNames.incarnation(path) == incarnation ? soundManifest(path) : null;
-            if (bytes != null) {
-                streams.text32(nameOf(path)).block32(bytes);
-                count++;
-            }
-        }
-        return new ByteWriter(1024).int32(VERSION).int32(count).raw(streams).toBytesWithChecksum();
+        return server.manifests(each -> each == incarnation);
     }
 
     /**
      * Fetches one stream beside the present state, durable when this returns. Not on the loop, one at a time.
+     * A further call fetches only what has changed since.
      *
      * @return where it lies among the streams
      * @throws NoSuchFileException when the source does not have it
      * @throws DamagedCopyException when the source is to be mended first
      */
-    public String fetchOne(Source source, Purpose purpose) throws IOException {
-        Path repair = root.resolve(REPAIR);
-        NoSuchFileException gone = null;
-        for (int i = 0; i < TRIES; i++) {
-            StoreFiles.deleteTree(context, repair);
-            context.disk.createDirectories(repair);
-            Map<String, byte[]> streams = decode(source.manifest());
-            if (streams.isEmpty()) {
-                throw new NoSuchFileException("stream", null, "the source does not have it");
-            }
+    public String fetchOne(Source source, Purpose purpose, CopyThrottle throttle) throws IOException {
+        Path repair = claim(REPAIR);
+        try {
+            var attempt =
+                    new StreamFetch.Attempt(new CheckpointClient(source), purpose, throttle, 0, new ArrayList<>());
+            List<CheckpointSummary> streams = attempt.client().listFromManifest();
             if (streams.size() > 1) {
                 throw new IOException("the source gives more than one stream");
             }
-            Map.Entry<String, byte[]> stream = streams.entrySet().iterator().next();
+            for (CheckpointSummary stream : streams) {
+                StagedStream staged = new StagedStream(context, root, repair, stream.name());
+                Manifest own = ownCheckpoint(staged.own());
+                if (new StreamFetch(context, attempt, stream.name(), staged, own, bytes -> {}).run()) {
+                    linkReplaced(staged, repair.resolve(REPLACED).resolve(stream.name()));
+                    repairDamage = attempt.damage();
+                    return stream.name();
+                }
+            }
+            throw new NoSuchFileException("stream", null, "the source does not have it");
+        } finally {
+            release(REPAIR);
+        }
+    }
+
+    /** Gathers the files that a copy does not keep, so that the quarantine need not hold the whole stream. */
+    private void linkReplaced(StagedStream staged, Path replaced) throws IOException {
+        StoreFiles.deleteTree(context, replaced);
+        Set<String> kept = new HashSet<>();
+        staged.blocks().stream()
+                .filter(staged::isLink)
+                .forEach(block -> kept.addAll(List.of(block.segmentName(), SegmentFiles.indexName(block.id()))));
+        if (kept.isEmpty()) {
+            return;
+        }
+        context.disk.createDirectories(replaced);
+        for (String file : context.disk.list(staged.own())) {
+            Path path = staged.own().resolve(file);
             try {
-                List<Damage> damage = new ArrayList<>();
-                fetchStream(source, purpose, stream.getKey(), stream.getValue(), repair, damage);
-                repairDamage = damage;
-                return stream.getKey();
+                if (!kept.contains(file) && !context.disk.isDirectory(path)) {
+                    context.disk.link(path, replaced.resolve(file));
+                }
             } catch (NoSuchFileException e) {
-                gone = e;
+                // A checkpoint has removed it meanwhile.
             }
         }
-        throw new IOException("the source's files keep changing; last missing: " + gone.getMessage(), gone);
     }
 
     /**
-     * Puts a stream that was fetched in the place of what is there, which goes into quarantine. On the loop, with the
+     * Puts a stream that was fetched in the place of what is there; replaced files go into quarantine. On the loop, with the
      * stream closed. A crash half-way leaves no stream, and its checkpoint behind: it is fetched again.
      */
     public void installOne(String name) throws IOException {
         Path from = root.resolve(REPAIR).resolve(name);
         Path to = root.resolve(name);
-        if (context.disk.isDirectory(to)) {
-            directory.quarantine(to, "replaced by a copy from another replica");
+        Path replaced = root.resolve(REPAIR).resolve(REPLACED).resolve(name);
+        server.toggleInstalling();
+        try {
+            if (context.disk.isDirectory(to)) {
+                boolean partly = context.disk.isDirectory(replaced);
+                directory.quarantine(partly ? replaced : to, "replaced by a copy from another replica");
+                if (partly) {
+                    directory.throwAway(to);
+                }
+            }
+            context.disk.createDirectories(to.getParent());
+            context.disk.rename(from, to);
+        } finally {
+            server.toggleInstalling();
         }
-        context.disk.createDirectories(to.getParent());
-        context.disk.rename(from, to);
         context.disk.forceDirectory(to.getParent());
         context.disk.forceDirectory(to.getParent().getParent());
         tell(repairDamage);
     }
 
-    /** Drops what was fetched. */
-    public void discard() throws IOException {
+    /** Deletes what interrupted copies have left. On the loop, while the replica is current and repairs nothing. */
+    public void discardUnfinished() throws IOException {
+        rounds.set(0);
+        synchronized (fetching) {
+            for (String name : List.of(INCOMING, REPAIR)) {
+                Path staging = root.resolve(name);
+                if (!fetching.contains(name)
+                        && context.disk.isDirectory(staging)
+                        && !context.disk.exists(staging.resolve(READY))) {
+                    directory.throwAway(staging);
+                }
+            }
+        }
+    }
+
+    /** Keeps what was fetched from being installed. The next copy can still use its files. */
+    public void unmark() throws IOException {
         Path incoming = root.resolve(INCOMING);
         if (context.disk.exists(incoming.resolve(READY))) {
             context.disk.delete(incoming.resolve(READY));
             context.disk.forceDirectory(incoming);
         }
-        StoreFiles.deleteTree(context, incoming);
     }
 
     /**
@@ -352,12 +356,39 @@ public final class StoreTransfer {
         Path incoming = root.resolve(INCOMING);
         // The marker counts from here on: a crash half-way is taken up again at the next start.
         context.disk.forceDirectory(incoming);
-        List<String> names = readyNames(incoming);
-        if (names == null) {
+        Marker marker = readMarker(incoming);
+        if (marker == null) {
             throw new StorageException("there is no whole copy in " + incoming);
         }
+        for (Map.Entry<String, Integer> tail : marker.lengths.entrySet()) {
+            truncate(incoming.resolve(tail.getKey()), tail.getValue());
+        }
+        server.toggleInstalling();
+        try {
+            replaceDirectories(incoming, marker.streams);
+        } finally {
+            server.toggleInstalling();
+        }
+        unmark();
+        directory.throwAway(incoming);
+        rounds.incrementAndGet();
+        tell(incomingDamage);
+    }
+
+    /** Removes records that no index knows, which a later erase would miss. */
+    private void truncate(Path segment, int length) throws IOException {
+        if (context.disk.exists(segment)) {
+            try (DiskFile file = context.disk.open(segment)) {
+                if (file.size() > length) {
+                    file.truncate(length);
+                }
+            }
+        }
+    }
+
+    private void replaceDirectories(Path incoming, Set<String> names) throws IOException {
         for (Path path : directory.streamDirectories()) {
-            String name = nameOf(path);
+            String name = server.nameOf(path);
             if (!names.contains(name)) {
                 directory.quarantine(path, "a stream the copy of the group does not have");
             } else if (context.disk.isDirectory(incoming.resolve(name))) {
@@ -378,29 +409,28 @@ public final class StoreTransfer {
         for (Path path : changed.stream().distinct().toList()) {
             context.disk.forceDirectory(path);
         }
-        discard();
-        tell(incomingDamage);
     }
 
     /** Ends what a crash left half-way; before any store is opened. */
     void recover() throws IOException {
-        if (readyNames(root.resolve(INCOMING)) != null) {
+        if (readMarker(root.resolve(INCOMING)) != null) {
             install();
-        } else {
-            discard();
         }
     }
 
-    private List<String> readyNames(Path incoming) throws IOException {
+    private Marker readMarker(Path incoming) throws IOException {
         byte[] bytes = context.disk.readAll(incoming.resolve(READY));
         if (bytes == null || !ByteReader.checksumMatches(bytes)) {
             return null;
         }
         ByteReader in = new ByteReader(bytes);
-        List<String> names = new ArrayList<>();
+        Marker marker = new Marker(new TreeSet<>(), new TreeMap<>());
         for (int left = in.int32(); left > 0; left--) {
-            names.add(in.text32());
+            marker.streams.add(in.text32());
         }
-        return names;
+        while (in.position() < bytes.length - Integer.BYTES) {
+            marker.lengths.put(in.text32(), in.int32());
+        }
+        return marker;
     }
 }

@@ -1,233 +1,296 @@
 package io.penstock.storage.store;
 
-import io.penstock.storage.CorruptRecordException;
 import io.penstock.storage.DamagedCopyException;
-import io.penstock.storage.codec.Bytes;
+import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.disk.DiskFile;
-import io.penstock.storage.disk.DiskStreams;
-import io.penstock.storage.file.CopiedSubjects;
 import io.penstock.storage.file.StoreContext;
 import io.penstock.storage.segment.Manifest;
+import io.penstock.storage.segment.Manifest.BlockEntry;
+import io.penstock.storage.segment.RecordFormat;
 import io.penstock.storage.segment.SegmentFiles;
+import io.penstock.storage.segment.SegmentOutput;
+import io.penstock.storage.store.StoreTransfer.Purpose;
+import io.penstock.storage.subject.RunFiles;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.function.LongConsumer;
 
 /**
- * Brings the files of one stream from another node into a directory, and verifies every message in them. Of a segment
- * that is damaged the source is asked, so that it finds the damage too. Not on the loop.
+ * Brings a {@link StagedStream} up to another replica's checkpoint. Replicas cut and number their segments differently,
+ * so it works by sequence: it marks what the source has deleted, and fetches and verifies the ranges that are missing.
+ * For one thread, not the loop.
  */
 final class StreamFetch {
-    private static final int PIECE = 256 << 10;
+    /** Checkpoints of the source that one attempt tries to reach. */
+    private static final int MAX_PASSES = 20;
 
-    /** Damage that came with a copy, in a file of this name among the streams. */
+    private static final int PIECE_BYTES = 256 << 10;
+
+    /** Damage that came with a copy, in a file of this name below the root. */
     record Damage(String file, SegmentCheck.Flaw flaw) {}
 
-    private final StoreContext context;
-    private final StoreTransfer.Source source;
-    private final StoreTransfer.Purpose purpose;
-    private final String name;
-    private final Manifest manifest;
-    private final Path own;
-    private final Path target;
-    private final Map<Long, Manifest.BlockEntry> ownBlocks = new TreeMap<>();
-    private final List<Damage> damage = new ArrayList<>();
-
     /**
-     * @param name where the stream lies among the streams
-     * @param own where this node has it, if it does
+     * What the streams of one attempt share.
+     *
+     * @param round see {@link CopyThrottle#acquire}
+     * @param damage collects what was taken although it is damaged, because no replica has it intact
      */
+    record Attempt(CheckpointClient client, Purpose purpose, CopyThrottle throttle, int round, List<Damage> damage) {}
+
+    private final StoreContext context;
+    private final Attempt attempt;
+    private final String name;
+    private final StagedStream staged;
+
+    /** This replica's last checkpoint, or null. */
+    private final Manifest own;
+
+    private final LongConsumer progress;
+    private RemoteStream remote;
+    private int round;
+
+    /** @param progress receives the bytes of messages that the copy has so far */
     StreamFetch(
             StoreContext context,
-            StoreTransfer.Source source,
-            StoreTransfer.Purpose purpose,
+            Attempt attempt,
             String name,
-            Manifest manifest,
-            Path own,
-            Path target) {
+            StagedStream staged,
+            Manifest own,
+            LongConsumer progress) {
         this.context = context;
-        this.source = source;
-        this.purpose = purpose;
+        this.attempt = attempt;
         this.name = name;
-        this.manifest = manifest;
+        this.staged = staged;
         this.own = own;
-        this.target = target;
+        this.progress = progress;
     }
 
-    /** Fetches; durable when it returns, with the manifest of the copy. */
-    byte[] run() throws IOException {
-        context.disk.createDirectories(target);
-        readOwnBlocks();
-        List<Manifest.BlockEntry> blocks = new ArrayList<>();
-        for (Manifest.BlockEntry block : manifest.blocks()) {
-            blocks.add(segment(block));
-        }
-        Manifest copied = manifest.with(blocks);
-        CopiedSubjects.build(context, target, copied);
-        byte[] bytes = copied.encode();
-        context.disk.writeForced(target.resolve(Manifest.COPY), bytes);
-        context.disk.writeForced(target.resolve(Manifest.NAME), bytes);
-        context.disk.forceDirectory(target);
-        return bytes;
-    }
-
-    /** What was taken though it is damaged, since no replica at hand has it sound. */
-    List<Damage> damage() {
-        return damage;
-    }
-
-    private void readOwnBlocks() {
-        try {
-            ManifestFile file = context.disk.isDirectory(own) ? ManifestFile.read(context, own) : null;
-            if (file != null) {
-                file.manifest().blocks().forEach(block -> ownBlocks.put(block.id(), block));
+    /** Returns true once the copy is whole and durable, and false when the source has deleted the stream. */
+    boolean run() throws IOException {
+        boolean begun = staged.resume(attempt.purpose);
+        for (int pass = 0; pass < MAX_PASSES; pass++) {
+            Manifest manifest = attempt.client.manifest(name);
+            if (manifest == null) {
+                staged.delete();
+                return false;
             }
-        } catch (IOException | CorruptRecordException e) {
-            context.events.damaged(own.toString(), 0, "nothing of it is used for a copy: " + e.getMessage());
-        }
-    }
-
-    /** Brings a segment and its index; answers what the copy's manifest says of it. */
-    private Manifest.BlockEntry segment(Manifest.BlockEntry block) throws IOException {
-        String segment = block.segmentName();
-        boolean reuse = same(block, ownBlocks.get(block.id())) && sameBytes(segment, block.fileBytes());
-        IOException unread = null;
-        try {
-            fetchFile(segment, block.fileBytes(), reuse);
-        } catch (IOException e) {
-            // Gone in good order, or lost: only the source can tell.
-            unread = e;
-        }
-        if (block.sealed()) {
-            fetchIndex(SegmentFiles.indexName(block.id()), reuse);
-        }
-        SegmentCheck check = SegmentCheck.of(context, target, manifest.incarnation(), block);
-        if (check.flaw() == null && unread == null) {
-            return block;
-        }
-        int verdict = verdict(segment);
-        if (verdict == StoreTransfer.SOUND || check.flaw() == null) {
-            throw unread != null
-                    ? unread
-                    : new IOException(name + "/" + segment + " did not arrive as it is at its source: "
-                            + check.flaw().detail());
-        }
-        return mend(block, check, verdict == StoreTransfer.UNMENDABLE);
-    }
-
-    /** Fills in what this node has; refuses what stays damaged, unless nothing better is to be had. */
-    private Manifest.BlockEntry mend(Manifest.BlockEntry block, SegmentCheck check, boolean unmendable)
-            throws IOException {
-        if (purpose != StoreTransfer.Purpose.REPLACE && check.knowsWhatIsLost()) {
-            for (Manifest.BlockEntry here : ownBlocks.values()) {
-                if (!check.complete() && here.base() <= block.last() && here.last() >= block.base()) {
-                    check.takeFrom(SegmentCheck.of(context, own, manifest.incarnation(), here));
+            remote = new RemoteStream(context, attempt.client, name, manifest, staged.scratch());
+            round = attempt.round + pass;
+            if (!begun) {
+                linkOwnSegments();
+                begun = true;
+            }
+            try {
+                if (reachCheckpoint(pass)) {
+                    staged.finish(manifest);
+                    return true;
                 }
+            } catch (NoSuchFileException e) {
+                // The source has compacted or deleted the file. Its next checkpoint does not name it.
+            } finally {
+                staged.save();
             }
         }
-        // What is compressed cannot be changed in place; the store compresses it again.
-        Manifest.BlockEntry plain = block.plain();
-        if (!check.complete()) {
-            if (!unmendable || purpose == StoreTransfer.Purpose.MEND) {
-                throw new DamagedCopyException(
-                        name + "/" + block.segmentName(), check.flaw().detail());
+        throw new IOException("the files of " + name + " keep changing at the source");
+    }
+
+    private boolean reachCheckpoint(int pass) throws IOException {
+        // An older source does not say whether it has erased messages.
+        byte[] erased = attempt.client.readIfPresent(name + CheckpointServer.ERASED);
+        if (erased != null && erased[0] == 1) {
+            SegmentFiles.markErased(context.disk, staged.directory(), context.events);
+        }
+        for (BlockEntry block : staged.blocks()) {
+            applyDeletes(block, erased == null || erased[0] == 1);
+        }
+        if (!sharesHistory()) {
+            staged.reset(staged.takeNumber());
+            return false;
+        }
+        long before = staged.liveBytes();
+        boolean whole = true;
+        for (BlockEntry block : remote.blocks()) {
+            try {
+                fetchMissing(block);
+            } catch (NoSuchFileException e) {
+                whole = false;
             }
-            damage.add(new Damage(name + "/" + plain.segmentName(), check.flaw()));
         }
-        if (block.isPacked() && context.disk.exists(target.resolve(block.segmentName()))) {
-            context.disk.delete(target.resolve(block.segmentName()));
+        if (!whole) {
+            return false;
         }
-        context.disk.writeForced(target.resolve(plain.segmentName()), check.bytes());
-        return plain;
+        if (staged.liveBytes() != CheckpointSummary.liveBytes(remote.blocks())) {
+            staged.reset(staged.takeNumber());
+            return false;
+        }
+        // A run list lasts until the source's next checkpoint, so a long pass is followed by a shorter one.
+        boolean longPass = staged.liveBytes() - before > 16L * context.options.segmentBytes();
+        return fetchSubjectIndex() || !longPass || pass >= 2;
     }
 
-    /** Has the source verify its segment; fails as for a missing file when that is in no checkpoint any more. */
-    private int verdict(String segment) throws IOException {
-        try (InputStream in = source.open(name + "/" + segment + StoreTransfer.VERDICT)) {
-            return in.read();
+    private void linkOwnSegments() throws IOException {
+        staged.reset(own == null ? 1 : own.nextBlock());
+        for (BlockEntry block : ownBlocks()) {
+            if (block.live() > 0 && !block.erasing() && isTrusted(block)) {
+                staged.link(block);
+            }
         }
     }
 
-    private static boolean same(Manifest.BlockEntry a, Manifest.BlockEntry b) {
-        return b != null
-                && a.sealed()
-                && b.sealed()
-                && a.base() == b.base()
-                && a.last() == b.last()
-                && a.count() == b.count()
-                && a.length() == b.length()
-                && a.packed() == b.packed()
-                && a.firstTimestamp() == b.firstTimestamp()
-                && a.lastTimestamp() == b.lastTimestamp();
+    private List<BlockEntry> ownBlocks() {
+        return own == null ? List.of() : own.blocks();
     }
 
-    private boolean sameBytes(String segment, long length) {
+    private boolean isTrusted(BlockEntry block) throws IOException {
+        if (attempt.purpose == Purpose.CATCH_UP) {
+            return true;
+        }
+        return block.sealed()
+                && attempt.throttle.inSlot(() -> checkOwn(block).flaw() == null)
+                && (attempt.purpose == Purpose.MEND
+                        || remote.hasEqualFile(block, staged.own().resolve(block.segmentName())));
+    }
+
+    private SegmentCheck checkOwn(BlockEntry block) throws IOException {
+        return SegmentCheck.of(context, staged.own(), own.incarnation(), block);
+    }
+
+    /** Both sides are states of one log, so a range with as many live messages on both has the same ones. */
+    private void applyDeletes(BlockEntry block, boolean erased) throws IOException {
+        long live = block.last() > remote.manifest().lastSequence() ? 0 : remote.countLive(block.base(), block.last());
+        if (live == block.live()) {
+            return;
+        }
+        SegmentLayout layout = live == 0 || live > block.live() ? null : staged.layout(block);
+        BitSet deleted = new BitSet();
+        for (int ordinal = 0; layout != null && ordinal < block.count(); ordinal++) {
+            deleted.set(ordinal, block.isLive(ordinal) && !remote.isLive(layout.sequence(ordinal)));
+        }
+        if (block.live() - deleted.cardinality() == live) {
+            staged.put(layout.without(deleted, erased));
+        } else {
+            staged.drop(block);
+        }
+    }
+
+    /** Compares the time of the newest message that was kept with the source's. It differs if the logs had diverged. */
+    private boolean sharesHistory() throws IOException {
+        for (BlockEntry block : staged.blocks().reversed()) {
+            SegmentLayout here = staged.isLink(block) ? staged.layout(block) : null;
+            if (here == null) {
+                continue;
+            }
+            int ordinal = SegmentLayout.deleted(block).previousClearBit(block.count() - 1);
+            long sequence = here.sequence(ordinal);
+            if (!remote.isLive(sequence)) {
+                return false;
+            }
+            byte[] ours;
+            DiskFile file = SegmentFiles.openRead(
+                    context.disk, staged.directory().resolve(block.segmentName()), new StorageMetrics());
+            try (InputStream in = CheckpointServer.range(file, here.position(ordinal), here.position(ordinal + 1))) {
+                ours = in.readAllBytes();
+            }
+            SegmentLayout there = remote.layout(remote.blockFrom(sequence));
+            int its = remote.ceiling(there.entry(), sequence);
+            byte[] theirs = remote.read(there.entry(), there.position(its), there.position(its + 1));
+            int at = RecordFormat.FILE_HEADER;
+            if (SegmentLayout.isIntact(ours, at) && SegmentLayout.isIntact(theirs, at)) {
+                return RecordFormat.timestamp(ours, at) == RecordFormat.timestamp(theirs, at);
+            }
+        }
+        return true;
+    }
+
+    /** Fetches the parts of a source segment that no staged segment covers. */
+    private void fetchMissing(BlockEntry block) throws IOException {
+        for (long next = block.base(); next <= block.last(); ) {
+            BlockEntry present = staged.blockFrom(next);
+            long end = present == null ? block.last() : Math.min(block.last(), present.base() - 1);
+            if (end >= next && remote.countLive(next, end) > 0) {
+                SegmentLayout layout = remote.layout(block);
+                boolean whole = next == block.base() && end == block.last();
+                int from = remote.ceiling(block, next);
+                int to = remote.ceiling(block, end + 1);
+                attempt.throttle.acquire(layout.position(to) - layout.position(from), round);
+                attempt.throttle.inSlot(() -> fetch(layout, whole, from, to));
+                progress.accept(staged.liveBytes());
+            }
+            next = (present == null ? end : present.last()) + 1;
+        }
+    }
+
+    private BlockEntry fetch(SegmentLayout source, boolean whole, int from, int to) throws IOException {
+        BlockEntry block = source.entry();
+        byte[] bytes = remote.read(block, source.position(from), source.position(to));
+        long id = staged.takeNumber();
+        SegmentLayout part = whole
+                ? new SegmentLayout(SegmentLayout.sealed(block, id, 0), source.index())
+                : source.slice(id, from, to, bytes);
+        SegmentCheck check = SegmentCheck.of(remote.manifest().incarnation(), part.entry(), part.index(), bytes);
+        if (check.flaw() != null) {
+            repair(block, part.entry(), check);
+        }
+        return staged.write(part, check.bytes(), block.isPacked() && check.complete());
+    }
+
+    /** Fills in damaged messages from this replica, and refuses the rest unless no replica has them. */
+    private void repair(BlockEntry source, BlockEntry part, SegmentCheck check) throws IOException {
+        int verdict = remote.verdict(source);
+        if (verdict == CheckpointServer.SOUND) {
+            throw new IOException(remote.fileOf(source) + " did not arrive as it is at its source: "
+                    + check.flaw().detail());
+        }
+        for (BlockEntry here : attempt.purpose == Purpose.REPLACE ? List.<BlockEntry>of() : ownBlocks()) {
+            if (!check.complete() && here.base() <= part.last() && here.last() >= part.base()) {
+                check.takeFrom(checkOwn(here));
+            }
+        }
+        if (check.complete()) {
+            return;
+        }
+        if (verdict != CheckpointServer.UNMENDABLE || attempt.purpose == Purpose.MEND) {
+            throw new DamagedCopyException(remote.fileOf(source), check.flaw().detail());
+        }
+        attempt.damage.add(new Damage(name + "/" + part.segmentName(), check.flaw()));
+    }
+
+    /** Copies the checkpoint's subject runs; false when it has none or they are gone, so that they have to be built. */
+    private boolean fetchSubjectIndex() throws IOException {
+        for (String file : context.disk.list(staged.directory())) {
+            if (RunFiles.isOne(file)) {
+                context.disk.delete(staged.directory().resolve(file));
+            }
+        }
         try {
-            long here = StoreFiles.checksum(context, own.resolve(segment), length);
-            try (InputStream in = source.open(name + "/" + segment + ":" + length + StoreTransfer.CHECKSUM)) {
-                byte[] there = in.readNBytes(8);
-                return there.length == 8 && here >= 0 && Bytes.getLong(there, 0) == here;
+            String listName = RunFiles.listName(remote.manifest().generation());
+            byte[] list = attempt.client.read(name + "/" + listName);
+            List<String> runs = RunFiles.runNames(list);
+            for (String run : runs) {
+                fetchRun(run);
             }
-        } catch (IOException e) {
-            // It is fetched then, which tells what is wrong and where.
+            if (!runs.isEmpty()) {
+                context.disk.writeForced(staged.directory().resolve(listName), list);
+            }
+            return !runs.isEmpty();
+        } catch (NoSuchFileException e) {
             return false;
         }
     }
 
-    private void fetchIndex(String index, boolean reuse) throws IOException {
-        try {
-            fetchFile(index, -1, reuse);
-        } catch (NoSuchFileException e) {
-            // An index is made anew from the records.
-        }
-    }
-
-    /** Brings a file, {@code length} bytes of it or all when that is -1; one that is here already stays. */
-    private void fetchFile(String file, long length, boolean reuse) throws IOException {
-        Path path = target.resolve(file);
-        if (context.disk.exists(path) && hasLength(path, length)) {
-            return;
-        }
-        try (InputStream in = reuse && context.disk.exists(own.resolve(file))
-                ? DiskStreams.input(context.disk.openRead(own.resolve(file)))
-                : source.open(name + "/" + file)) {
-            write(path, in, length, name + "/" + file);
-        }
-    }
-
-    private boolean hasLength(Path path, long length) throws IOException {
-        if (length < 0) {
-            return true;
-        }
-        try (DiskFile file = context.disk.openRead(path)) {
-            return file.size() == length;
-        }
-    }
-
-    private void write(Path target, InputStream in, long length, String name) throws IOException {
-        byte[] piece = new byte[PIECE];
-        long at = 0;
-        try (DiskFile out = context.disk.open(target)) {
-            out.truncate(0);
-            while (length < 0 || at < length) {
-                int wanted = length < 0 ? PIECE : (int) Math.min(PIECE, length - at);
-                int read = in.readNBytes(piece, 0, wanted);
-                if (read == 0) {
-                    break;
-                }
-                out.writeFully(ByteBuffer.wrap(piece, 0, read), at);
-                at += read;
+    private void fetchRun(String run) throws IOException {
+        try (InputStream in = attempt.client.open(name + "/" + run);
+                DiskFile file = context.disk.open(staged.directory().resolve(run))) {
+            SegmentOutput out = SegmentOutput.plain(file);
+            byte[] piece = new byte[PIECE_BYTES];
+            for (int read; (read = in.readNBytes(piece, 0, piece.length)) > 0; ) {
+                attempt.throttle.acquire(read, round);
+                out.write(piece, read);
             }
-            out.force();
-        }
-        if (length >= 0 && at < length) {
-            throw new IOException(name + " has " + at + " bytes at its source, and should have " + length);
+            out.finish();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.penstock.storage.subject;
 
+import io.penstock.protocol.binary.ByteReader;
 import io.penstock.storage.StorageListener;
 import io.penstock.storage.cache.IndexMemory;
 import io.penstock.storage.disk.Disk;
@@ -8,6 +9,7 @@ import io.penstock.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** The files of one stream's subject index: {@code <number>.run} and {@code <generation>.runs}. Any thread. */
@@ -25,7 +27,22 @@ public record RunFiles(Disk disk, Path directory, IndexMemory memory, StorageLis
     }
 
     Path listPath(long generation) {
-        return directory.resolve(SegmentFiles.name(generation, LIST));
+        return directory.resolve(listName(generation));
+    }
+
+    /** The name of the run list that belongs to a manifest. */
+    public static String listName(long generation) {
+        return SegmentFiles.name(generation, LIST);
+    }
+
+    /** The names of the runs in an encoded list; empty when it cannot be read. */
+    public static List<String> runNames(byte[] encoded) {
+        RunList list = ByteReader.checksumMatches(encoded) ? RunList.decode(encoded) : null;
+        return list == null
+                ? List.of()
+                : list.runs().stream()
+                        .map(run -> SegmentFiles.name(run.number(), RUN))
+                        .toList();
     }
 
     Run run(Run.Shape shape) {

@@ -280,6 +280,16 @@ public final class TestingDisk implements Disk {
         changeName(new NameChange.Put(to, inode));
     }
 
+    @Override
+    public synchronized void link(Path existing, Path link) throws IOException {
+        mutate("link", link);
+        Inode inode = names.get(existing);
+        if (inode == null) {
+            throw new NoSuchFileException(existing.toString());
+        }
+        changeName(new NameChange.Put(link, inode));
+    }
+
     private void renameDirectory(Path from, Path to) {
         List<NameChange> changes = new ArrayList<>();
         for (Path path : List.copyOf(names.keySet())) {
@@ -342,7 +352,7 @@ public final class TestingDisk implements Disk {
 
     private long used() {
         long sum = 0;
-        for (Inode inode : names.values()) {
+        for (Inode inode : new HashSet<>(names.values())) {
             sum += inode.length;
         }
         return sum;

@@ -1,6 +1,7 @@
 package io.penstock.storage.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.CorruptRecordException;
@@ -12,6 +13,7 @@ import io.penstock.storage.StreamStore;
 import io.penstock.storage.codec.Bytes;
 import io.penstock.storage.disk.TestingDisk;
 import io.penstock.storage.segment.PackedFormat;
+import io.penstock.storage.store.CopyThrottle;
 import io.penstock.storage.store.StoreDirectory;
 import io.penstock.storage.store.StoreOptions;
 import io.penstock.storage.store.StoreTransfer;
@@ -401,12 +403,14 @@ class CompressedStoreTest {
         TestingDisk there = new TestingDisk();
         for (int round = 0; round < 2; round++) {
             StoreDirectory target = open(there);
-            target.transfer().fetch(way);
+            target.transfer().fetch(way, CopyThrottle.unlimited());
             target.transfer().install();
             target.syncDirectories();
             try (StreamStore copy = target.open(target.list().getFirst())) {
                 assertThat(damaged(copy, ROOT)).isEmpty();
-                assertThat(bytes(there)).isEqualTo(bytes(disk));
+                assertThat(bytes(there))
+                        .as("compressed again under other numbers")
+                        .isCloseTo(bytes(disk), withinPercentage(2));
             }
         }
         store.close();

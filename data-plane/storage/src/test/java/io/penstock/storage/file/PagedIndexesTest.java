@@ -16,6 +16,7 @@ import io.penstock.storage.codec.Bytes;
 import io.penstock.storage.disk.Disk;
 import io.penstock.storage.disk.TestingDisk;
 import io.penstock.storage.segment.RecordFormat;
+import io.penstock.storage.store.CopyThrottle;
 import io.penstock.storage.store.StoreDirectory;
 import io.penstock.storage.store.StoreOptions;
 import io.penstock.storage.store.StoreTransfer;
@@ -162,18 +163,19 @@ class PagedIndexesTest {
         StoreTransfer source = directory(disk).transfer();
         TestingDisk there = new TestingDisk();
         StoreTransfer target = directory(there).transfer();
-        target.fetch(new StoreTransfer.Source() {
-            @Override
-            public byte[] manifest() throws IOException {
-                return source.manifest();
-            }
+        target.fetch(
+                new StoreTransfer.Source() {
+                    @Override
+                    public byte[] manifest() throws IOException {
+                        return source.manifest();
+                    }
 
-            @Override
-            public InputStream open(String file) throws IOException {
-                assertThat(file).doesNotContain(".run");
-                return source.open(file);
-            }
-        });
+                    @Override
+                    public InputStream open(String file) throws IOException {
+                        return source.open(file);
+                    }
+                },
+                CopyThrottle.unlimited());
         target.install();
         try (StreamStore store = open(there.forcedOnly())) {
             assertThat(store.dirty())

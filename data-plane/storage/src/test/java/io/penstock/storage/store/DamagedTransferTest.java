@@ -107,6 +107,13 @@ class DamagedTransferTest {
             return directory.transfer().open(file);
         }
 
+        void repairFrom(Node source) throws IOException {
+            store.close();
+            directory
+                    .transfer()
+                    .installOne(directory.transfer().fetchOne(source, Purpose.MEND, CopyThrottle.unlimited()));
+        }
+
         void assertSound() throws IOException {
             assertThat(directory.scrub(read -> {})).isZero();
             StreamStore opened = directory.open(directory.find(INCARNATION));
@@ -148,7 +155,8 @@ class DamagedTransferTest {
         Node source = filled(false);
         source.suffer(harm);
         Node target = new Node();
-        assertThatThrownBy(() -> target.directory.transfer().fetch(source)).isInstanceOf(DamagedCopyException.class);
+        assertThatThrownBy(() -> target.directory.transfer().fetch(source, CopyThrottle.unlimited()))
+                .isInstanceOf(DamagedCopyException.class);
         assertThat(source.metrics.damagedCount()).isPositive();
         assertThat(target.metrics.damagedCount()).isZero();
     }
@@ -161,13 +169,26 @@ class DamagedTransferTest {
         "MISSING,false,true",
         "FOREIGN,true,true"
     })
-    void theTargetFillsInWhatItHas(Harm harm, boolean sourceCompressed, boolean targetCompressed) throws IOException {
+    void theTargetKeepsWhatItHasIntact(Harm harm, boolean sourceCompressed, boolean targetCompressed)
+            throws IOException {
         Node source = filled(sourceCompressed);
         source.suffer(harm);
         Node target = filled(targetCompressed);
-        target.store.close();
-        target.directory.transfer().fetch(source);
-        target.directory.transfer().install();
+
+        target.repairFrom(source);
+
+        target.assertSound();
+    }
+
+    @Test
+    void twoDamagedCopiesOfASegmentCompleteEachOther() throws IOException {
+        Node source = filled(false);
+        source.suffer(Harm.FLIPPED);
+        Node target = filled(false);
+        target.flip(target.first(), 2000);
+
+        target.repairFrom(source);
+
         target.assertSound();
         assertThat(source.metrics.damagedCount()).isPositive();
     }
@@ -177,7 +198,9 @@ class DamagedTransferTest {
         Node source = filled(false);
         source.suffer(Harm.FLIPPED);
         Node target = filled(false);
-        assertThatThrownBy(() -> target.directory.transfer().fetchOne(source, Purpose.REPLACE))
+
+        assertThatThrownBy(
+                        () -> target.directory.transfer().fetchOne(source, Purpose.REPLACE, CopyThrottle.unlimited()))
                 .isInstanceOf(DamagedCopyException.class);
     }
 
@@ -188,7 +211,7 @@ class DamagedTransferTest {
         source.suffer(harm);
         source.directory.transfer().unmendable(Set.of(INCARNATION));
         Node target = new Node();
-        target.directory.transfer().fetch(source);
+        target.directory.transfer().fetch(source, CopyThrottle.unlimited());
         target.directory.transfer().install();
         assertThat(target.metrics.damagedCount()).isOne();
         StreamStore copy = target.directory.open(target.directory.find(INCARNATION));
@@ -202,7 +225,7 @@ class DamagedTransferTest {
         source.store.remove(1, false);
         source.checkpoint();
         source.flip(source.first(), RecordFormat.FILE_HEADER);
-        new Node().directory.transfer().fetch(source);
+        new Node().directory.transfer().fetch(source, CopyThrottle.unlimited());
         assertThat(source.directory.scrub(read -> {})).isZero();
     }
 
@@ -219,14 +242,15 @@ class DamagedTransferTest {
             public InputStream open(String file) throws IOException {
                 try (InputStream in = source.open(file)) {
                     byte[] bytes = in.readAllBytes();
-                    if (file.endsWith("1.seg")) {
+                    if (file.contains("1.seg:")) {
                         bytes[200] ^= 1;
                     }
                     return new ByteArrayInputStream(bytes);
                 }
             }
         };
-        assertThatThrownBy(() -> new Node().directory.transfer().fetch(way)).hasMessageContaining("did not arrive");
+        assertThatThrownBy(() -> new Node().directory.transfer().fetch(way, CopyThrottle.unlimited()))
+                .hasMessageContaining("did not arrive");
         assertThat(source.metrics.damagedCount()).isZero();
     }
 }

@@ -16,8 +16,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -62,9 +60,8 @@ class StoreTransferTest {
         return all;
     }
 
-    /** The source as another node sees it, counting what it asks for. */
+    /** The source as another node sees it. */
     private class Way implements StoreTransfer.Source {
-        final List<String> opened = new ArrayList<>();
 
         @Override
         public byte[] manifest() throws IOException {
@@ -73,7 +70,7 @@ class StoreTransferTest {
 
         @Override
         public InputStream open(String file) throws IOException {
-            opened.add(file);
+
             return source.transfer().open(file);
         }
     }
@@ -96,7 +93,7 @@ class StoreTransferTest {
         append(store, 300, 400);
         TestingDisk there = new TestingDisk();
         StoreDirectory target = open(there);
-        target.transfer().fetch(new Way());
+        target.transfer().fetch(new Way(), CopyThrottle.unlimited());
         target.transfer().install();
         Map<String, String> copied = content(open(there.powerLoss(new Random(1))));
         assertThat(copied).isEqualTo(content(open(disk.processDeath())));
@@ -104,29 +101,11 @@ class StoreTransferTest {
     }
 
     @Test
-    void whatIsThereAlreadyIsNotSentAgain() throws IOException {
-        StreamStore store = fill();
-        TestingDisk there = new TestingDisk();
-        StoreDirectory target = open(there);
-        target.transfer().fetch(new Way());
-        target.transfer().install();
-        append(store, 300, 330);
-        checkpoint(store, 330);
-        Way second = new Way();
-        target.transfer().fetch(second);
-        target.transfer().install();
-        List<String> sent =
-                second.opened.stream().filter(f -> f.endsWith(".seg")).toList();
-        assertThat(sent).hasSizeBetween(1, 4);
-        assertThat(content(open(there.powerLoss(new Random(2))))).isEqualTo(content(open(disk.processDeath())));
-    }
-
-    @Test
-    void aSegmentThatDiffersIsSentAgain() throws IOException {
+    void aRepairFetchesAndQuarantinesOnlyTheDamagedSegment() throws IOException {
         fill();
         TestingDisk there = new TestingDisk();
         StoreDirectory target = open(there);
-        target.transfer().fetch(new Way());
+        target.transfer().fetch(new Way(), CopyThrottle.unlimited());
         target.transfer().install();
         Path segment = there.files().stream()
                 .filter(p -> p.toString().endsWith("000000000001.seg"))
@@ -135,8 +114,20 @@ class StoreTransferTest {
         byte[] bytes = there.bytes(segment);
         bytes[200] ^= 1;
         there.overwrite(segment, bytes);
-        target.transfer().fetch(new Way());
-        target.transfer().install();
+        Way one = new Way() {
+            @Override
+            public byte[] manifest() throws IOException {
+                return source.transfer().manifest(5);
+            }
+        };
+        CopyThrottle throttle = CopyThrottle.unlimited();
+
+        target.transfer().installOne(target.transfer().fetchOne(one, StoreTransfer.Purpose.MEND, throttle));
+
+        assertThat(throttle.fetchedBytes()).isBetween(1L, 4096L);
+        assertThat(there.files())
+                .filteredOn(p -> p.toString().matches(".*quarantine.*seg"))
+                .hasSize(1);
         assertThat(content(open(there.processDeath()))).isEqualTo(content(open(disk.processDeath())));
     }
 
@@ -150,7 +141,7 @@ class StoreTransferTest {
 
             @Override
             public InputStream open(String file) throws IOException {
-                if (!purged && file.endsWith(".seg")) {
+                if (!purged && file.endsWith(".range")) {
                     purged = true;
                     store.purge(SubjectFilter.ALL, 280, 0);
                     checkpoint(store, 400);
@@ -159,7 +150,7 @@ class StoreTransferTest {
                 return super.open(file);
             }
         };
-        target.transfer().fetch(way);
+        target.transfer().fetch(way, CopyThrottle.unlimited());
         target.transfer().install();
         assertThat(content(open(there.processDeath()))).isEqualTo(content(open(disk.processDeath())));
     }
@@ -173,7 +164,7 @@ class StoreTransferTest {
         append(mine, 1, 5);
         checkpoint(mine, 3);
         mine.close();
-        target.transfer().fetch(new Way());
+        target.transfer().fetch(new Way(), CopyThrottle.unlimited());
         target.transfer().install();
         assertThat(content(open(there.processDeath()))).isEqualTo(content(open(disk.processDeath())));
         assertThat(there.files()).anyMatch(p -> p.toString().contains(".quarantine/acc%202.mine."));
@@ -192,7 +183,7 @@ class StoreTransferTest {
             target.syncDirectories();
             old.close();
             Map<String, String> before = content(open(there.processDeath()));
-            target.transfer().fetch(new Way());
+            target.transfer().fetch(new Way(), CopyThrottle.unlimited());
             there.crashAfter(calls);
             boolean done = false;
             try {

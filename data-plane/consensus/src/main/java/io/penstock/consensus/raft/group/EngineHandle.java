@@ -3,6 +3,7 @@ package io.penstock.consensus.raft.group;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.Task;
+import io.penstock.consensus.SnapshotProgress;
 import io.penstock.consensus.raft.log.EntryCodec;
 import io.penstock.consensus.raft.rpc.FollowerProgress;
 import io.penstock.consensus.raft.rpc.GroupOptions;
@@ -18,6 +19,7 @@ final class EngineHandle {
     private final String group;
     private volatile GroupOptions options;
     private volatile NodeImpl engine;
+    private volatile SnapshotProgress fetching;
 
     EngineHandle(String group) {
         this.group = group;
@@ -44,6 +46,15 @@ final class EngineHandle {
 
     void options(GroupOptions present) {
         options = present;
+    }
+
+    /** Null unless this replica is fetching a snapshot. */
+    SnapshotProgress fetching() {
+        return fetching;
+    }
+
+    void fetching(SnapshotProgress progress) {
+        fetching = progress;
     }
 
     boolean leads() {

@@ -68,8 +68,8 @@ public final class GroupEndpoint {
     }
 
     /** A file of the state for another node; the empty name is the manifest. */
-    public InputStream openFile(String file) throws IOException {
-        return copies.serve(file);
+    public InputStream openFile(String peer, String file) throws IOException {
+        return copies.serve(peer, file);
     }
 
     /** Null while no engine runs. */

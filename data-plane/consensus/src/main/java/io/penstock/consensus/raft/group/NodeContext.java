@@ -12,6 +12,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +22,7 @@ import org.slf4j.LoggerFactory;
  * @param name this node's name
  * @param directory holds the marks and the reserved votes
  * @param control threads that may wait for locks and disks
+ * @param retentionBytes see {@link LogRetention}
  * @param halt ends the process, for the reason given
  */
 public record NodeContext(
@@ -35,6 +37,7 @@ public record NodeContext(
         Timing timing,
         RaftMemory memory,
         Counters counters,
+        LongSupplier retentionBytes,
         Consumer<String> halt) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeContext.class);
 

@@ -13,6 +13,7 @@ import io.penstock.consensus.NotProposedException;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
 import io.penstock.consensus.ReplicatedLog.Role;
+import io.penstock.consensus.SnapshotProgress;
 import io.penstock.consensus.Snapshots;
 import io.penstock.consensus.raft.election.Lease;
 import io.penstock.consensus.raft.log.EntryCodec;
@@ -51,6 +52,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
     private final GroupEngine runner;
     private final GroupEndpoint endpoint;
     private final MemberChanges changes;
+    private final CheckpointRounds checkpoints;
     private final Transfer transfer = new Transfer();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
@@ -58,14 +60,6 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
     private StateMachine machine;
 
     private long lastTimestamp;
-
-    /** Hears the index at which a checkpoint begins; null when none was asked for. */
-    private LongConsumer checkpointWanted;
-
-    /** Tells the engine of a checkpoint's end; null when none is under way. */
-    private Closure checkpointing;
-
-    private long checkpointIndex;
 
     /** Written by the loop. */
     private volatile Role role = Role.STOPPED;
@@ -93,8 +87,8 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         this.loop = loop;
         this.closed = closed;
         this.delivery = new ApplyQueue(loop, this, node.memory());
-        this.copies = new SnapshotTransfer(node.links(), name, snapshots);
         this.handle = new EngineHandle(name);
+        this.copies = new SnapshotTransfer(node, name, snapshots, handle);
         this.state = new ReplicaState(node, name, handle, copies::fetch, this::membersChanged);
         this.lease = new Lease(node.name(), state::members, node.timing().electionNanos());
         this.elections = new Elections(node, state, handle, this::leader);
@@ -103,6 +97,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
                 node, state, handle, lease, replication, new GroupMachine(this, delivery), this::yieldLeadership);
         this.endpoint = new GroupEndpoint(state, handle, lease, elections, replication, copies, delivery);
         this.changes = new MemberChanges(node, state, handle, this::role, delivery, loop);
+        this.checkpoints = new CheckpointRounds(node, this, state, handle, delivery);
     }
 
     public GroupEndpoint endpoint() {
@@ -318,47 +313,20 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
 
     @Override
     public void beginCheckpoint(LongConsumer begun) {
-        Node engine = handle.get();
-        if (engine == null || role == Role.STOPPED || checkpointWanted != null || checkpointing != null) {
-            begun.accept(-1);
-            return;
-        }
-        checkpointWanted = begun;
-        // It takes a lock that is held while others write.
-        node.later(0, () -> engine.snapshot(status -> delivery.event(() -> checkpointAnswered(begun, status))));
+        checkpoints.begin(begun);
     }
 
     @Override
     public void checkpointBegun(long index, Closure done) {
-        LongConsumer begun = checkpointWanted;
-        checkpointWanted = null;
-        if (begun == null || role == Role.STOPPED) {
-            done.run(new Status(RaftError.ECANCELED, "nobody asked"));
-            return;
-        }
-        checkpointing = done;
-        checkpointIndex = index;
-        if (index > applied) {
+        if (index > applied && role != Role.STOPPED) {
             applied = index;
         }
-        begun.accept(index);
-    }
-
-    private void checkpointAnswered(LongConsumer begun, Status status) {
-        if (checkpointWanted == begun) {
-            checkpointWanted = null;
-            // The engine has nothing new to keep; the state machine may have.
-            begun.accept(status.isOk() && role != Role.STOPPED ? applied : -1);
-        }
+        checkpoints.snapshotBegun(index, done);
     }
 
     @Override
     public void checkpointed(long index) {
-        Closure done = checkpointing;
-        checkpointing = null;
-        if (done != null) {
-            done.run(index >= checkpointIndex ? Status.OK() : new Status(RaftError.EINTERNAL, "the checkpoint failed"));
-        }
+        checkpoints.end(index);
     }
 
     @Override
@@ -495,6 +463,11 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
     @Override
     public List<Replica> replicas() {
         return new ReplicaView(node, this, state, handle).replicas();
+    }
+
+    @Override
+    public SnapshotProgress fetching() {
+        return handle.fetching();
     }
 
     @Override

@@ -53,12 +53,22 @@ final class ReplicaView {
         FollowerProgress follower = group.role() == Role.LEADER ? engine.follower(replica) : null;
         if (follower == null || follower.lastIndex() < 0) {
             long age = follower == null ? -1 : follower.silentNanos(System.nanoTime());
-            return new Replica(replica, voter, leads, leads && !offline, -1, age, offline);
+            return new Replica(
+                    replica,
+                    voter,
+                    leads,
+                    leads && !offline,
+                    -1,
+                    age,
+                    offline,
+                    follower == null ? null : follower.snapshot());
         }
         long age = follower.silentNanos(System.nanoTime());
         long lag = Math.max(0, group.lastIndex() - follower.lastIndex());
         boolean heard = age >= 0 && age < node.timing().electionNanos();
-        boolean current = heard && !offline && follower.lastIndex() >= engine.committedIndex();
-        return new Replica(replica, voter, leads, current, lag, age, offline);
+        // Commits do not wait for a learner, so under steady writes it may never have the very last one.
+        boolean caughtUp = follower.lastIndex() >= engine.committedIndex() || (!voter && follower.keepsUp());
+        return new Replica(
+                replica, voter, leads, heard && !offline && caughtUp, lag, age, offline, follower.snapshot());
     }
 }

@@ -1,10 +1,13 @@
 package io.penstock.consensus.raft.group;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import io.penstock.consensus.SnapshotProgress;
 import io.penstock.consensus.Snapshots;
 import io.penstock.consensus.link.PeerLinks;
+import io.penstock.consensus.raft.rpc.FollowerProgress;
 import io.penstock.consensus.raft.rpc.Rpc;
 import io.penstock.storage.StorageException;
+import io.penstock.storage.journal.JournalGroup;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,36 +23,90 @@ import org.slf4j.LoggerFactory;
 final class SnapshotTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotTransfer.class);
 
+    /** Prefix of the file names by which a target reports its progress. An older source has no such file. */
+    private static final String PROGRESS = ".progress/";
+
+    private static final long REPORT_NANOS = 500_000_000L;
+
     private final PeerLinks links;
     private final String group;
     private final Snapshots snapshots;
+    private final EngineHandle engine;
+    private final JournalGroup log;
 
-    SnapshotTransfer(PeerLinks links, String group, Snapshots snapshots) {
-        this.links = links;
+    SnapshotTransfer(NodeContext node, String group, Snapshots snapshots, EngineHandle engine) {
+        this.links = node.links();
         this.group = group;
         this.snapshots = snapshots;
+        this.engine = engine;
+        this.log = node.journal().group(node.table().find(group).number());
     }
 
     /** Blocks until the copy lies beside the present state. */
-    Snapshots.Staged fetch(String source) throws IOException {
-        return snapshots.fetch(new Snapshots.Fetcher() {
-            @Override
-            public byte[] manifest() throws IOException {
-                try (InputStream in = open("")) {
-                    return in.readAllBytes();
+    Snapshots.Staged fetch(String source, long index) throws IOException {
+        // No checkpoint can release these entries during the fetch, and other groups' publishers must not wait for one.
+        log.checkpointed(Math.max(index, log.lastIndex()));
+        engine.fetching(new SnapshotProgress(0, 0));
+        try {
+            return snapshots.fetch(new LinkFetcher(source, index));
+        } finally {
+            engine.fetching(null);
+        }
+    }
+
+    private final class LinkFetcher implements Snapshots.Fetcher {
+        private final String source;
+        private final long index;
+        private long reportedAt = System.nanoTime() - REPORT_NANOS;
+
+        LinkFetcher(String source, long index) {
+            this.source = source;
+            this.index = index;
+        }
+
+        @Override
+        public long index() {
+            return index;
+        }
+
+        @Override
+        public byte[] manifest() throws IOException {
+            try (InputStream in = open("")) {
+                return in.readAllBytes();
+            }
+        }
+
+        @Override
+        public InputStream open(String file) throws IOException {
+            return links.fetch(source, Rpc.FILES, group + "/" + file);
+        }
+
+        @Override
+        public void progress(SnapshotProgress progress) {
+            engine.fetching(progress);
+            if (System.nanoTime() - reportedAt >= REPORT_NANOS) {
+                reportedAt = System.nanoTime();
+                try {
+                    open(PROGRESS + progress.bytes() + "/" + progress.totalBytes())
+                            .close();
+                } catch (IOException e) {
+                    LOG.debug("group {}: {} did not take the progress report: {}", group, source, e.toString());
                 }
             }
-
-            @Override
-            public InputStream open(String file) throws IOException {
-                return links.fetch(source, Rpc.FILES, group + "/" + file);
-            }
-        });
+        }
     }
 
     /** A file for another node; the empty name is the manifest. */
-    InputStream serve(String file) throws IOException {
-        return file.isEmpty() ? new ByteArrayInputStream(snapshots.manifest()) : snapshots.open(file);
+    InputStream serve(String peer, String file) throws IOException {
+        if (!file.startsWith(PROGRESS)) {
+            return file.isEmpty() ? new ByteArrayInputStream(snapshots.manifest()) : snapshots.open(file);
+        }
+        FollowerProgress follower = engine.follower(peer);
+        if (follower != null) {
+            String[] parts = file.split("/", -1);
+            follower.reported(new SnapshotProgress(Long.parseLong(parts[1]), Long.parseLong(parts[2])));
+        }
+        return InputStream.nullInputStream();
     }
 
     /** Waits until the loop has installed a copy, then saves its mark; false when that failed or the group closes. */

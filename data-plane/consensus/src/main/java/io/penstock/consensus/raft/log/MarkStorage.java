@@ -35,7 +35,7 @@ public final class MarkStorage implements SnapshotStorage {
     /** Makes a copy of another node's state beside the present one; blocks. */
     @FunctionalInterface
     public interface Copies {
-        Snapshots.Staged copy(String node) throws IOException;
+        Snapshots.Staged copy(String node, long index) throws IOException;
     }
 
     public MarkStorage(SmallFile file, String self, Copies copies) {
@@ -86,7 +86,7 @@ public final class MarkStorage implements SnapshotStorage {
 
     @Override
     public void setSnapshotThrottle(SnapshotThrottle throttle) {
-        // The link's backlog is the throttle.
+        // The state machine throttles its own fetches.
     }
 
     @Override
@@ -261,7 +261,7 @@ public final class MarkStorage implements SnapshotStorage {
 
         private void run() {
             try {
-                reader = new Reader(meta, source, copies.copy(source));
+                reader = new Reader(meta, source, copies.copy(source, meta.getLastIncludedIndex()));
             } catch (IOException | RuntimeException e) {
                 LOG.warn("a copy of {} failed: {}", source, e.toString());
                 // Never EIO: the engine would take it for a failure of this node's disk and end the group.

@@ -14,6 +14,10 @@ public final class AppendWindow extends RaftOptions {
     /** A group with less in flight keeps its full pipeline, whatever the others hold. */
     static final long OWN_BYTES = 512 << 10;
 
+    /** Bytes in flight to followers that catch up. Other groups' appends wait behind them on the link. */
+    static final long MAX_CATCH_UP_BYTES = 4 << 20;
+
+    private final AtomicLong catchUpBytes = new AtomicLong();
     private final AtomicLong nodeBytes;
     private final long nodeBudget;
     private final AtomicLong bytes = new AtomicLong();
@@ -25,7 +29,10 @@ public final class AppendWindow extends RaftOptions {
     }
 
     /** Counts bytes that were sent, or with a negative number, that were answered or given up. */
-    void add(long change) {
+    void add(long change, boolean catchingUp) {
+        if (catchingUp) {
+            catchUpBytes.addAndGet(change);
+        }
         if (change != 0) {
             bytes.addAndGet(change);
             nodeBytes.addAndGet(change);
@@ -34,7 +41,7 @@ public final class AppendWindow extends RaftOptions {
 
     @Override
     public int getMaxReplicatorInflightMsgs() {
-        return bytes.get() > OWN_BYTES && nodeBytes.get() > nodeBudget
+        return (bytes.get() > OWN_BYTES && nodeBytes.get() > nodeBudget) || catchUpBytes.get() > MAX_CATCH_UP_BYTES
                 ? SHORT_PIPELINE
                 : super.getMaxReplicatorInflightMsgs();
     }

@@ -1,7 +1,9 @@
 package io.penstock.consensus.raft.rpc;
 
+import io.penstock.consensus.SnapshotProgress;
+
 /**
- * What a leader's replica has heard of another one. Written by the link's thread; read by any.
+ * What a leader's replica has heard of another one. Thread-safe.
  */
 public final class FollowerProgress {
     /** Appends in a row without an answer, while signs of life come, at which the way to the follower is made anew. */
@@ -9,8 +11,11 @@ public final class FollowerProgress {
 
     private volatile long heardAt;
     private volatile long lastIndex = -1;
+    private volatile long snapshotIndex = -1;
+    private volatile SnapshotProgress snapshot;
+    private volatile boolean keepsUp;
 
-    /** Owned by the link's thread, as all below. */
+    /** Guarded by this, as all below. */
     private int unanswered;
 
     private boolean alive;
@@ -26,8 +31,40 @@ public final class FollowerProgress {
         return lastIndex;
     }
 
-    void answered(long now, long index, boolean append) {
+    /** The index of the last snapshot that it was told to fetch, -1 for none. */
+    public long snapshotIndex() {
+        return snapshotIndex;
+    }
+
+    /** Null unless it is fetching a snapshot. */
+    public SnapshotProgress snapshot() {
+        return lastIndex < snapshotIndex ? snapshot : null;
+    }
+
+    /** Whether its last answer showed everything that was committed when the request was sent. */
+    public boolean keepsUp() {
+        return keepsUp;
+    }
+
+    /** Takes the follower's own report; any thread. */
+    public void reported(SnapshotProgress progress) {
+        snapshot = progress;
+    }
+
+    synchronized void snapshotSent(long index) {
+        if (snapshot() == null) {
+            snapshot = new SnapshotProgress(0, 0);
+        }
+        if (lastIndex >= index) {
+            // It has lost its disk since it last answered.
+            lastIndex = -1;
+        }
+        snapshotIndex = index;
+    }
+
+    synchronized void answered(long now, long index, boolean append, long committedWhenSent) {
         heardAt = now;
+        keepsUp = index > 0 && index >= committedWhenSent;
         if (index > 0) {
             lastIndex = index;
         }
@@ -40,7 +77,7 @@ public final class FollowerProgress {
     }
 
     /** An append has had no answer in time; answers whether the way is stuck: others are answered, appends never. */
-    boolean unanswered() {
+    synchronized boolean unanswered() {
         unanswered++;
         if (unanswered >= STUCK_APPENDS && alive) {
             unanswered = 0;

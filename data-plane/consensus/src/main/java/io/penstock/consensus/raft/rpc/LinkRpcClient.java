@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
@@ -30,6 +31,10 @@ import org.slf4j.LoggerFactory;
 /** One group's handle on the node's links. Never blocks: dialling is the links' own affair. */
 public final class LinkRpcClient implements RpcClient {
     private static final Logger LOG = LoggerFactory.getLogger(LinkRpcClient.class);
+
+    
+    /** A follower that is further behind gets its entries from the disk. */
+    private static final int MAX_ENTRIES_BEHIND = 64;
 
     private final Map<String, FollowerProgress> followers = new ConcurrentHashMap<>();
     private final Map<String, CommitNotifier> tidings = new ConcurrentHashMap<>();
@@ -106,25 +111,32 @@ public final class LinkRpcClient implements RpcClient {
             // The engine's own timers know nothing of what this replica may have forgotten.
             throw new RemotingException("this replica does not stand for election yet");
         }
+        if (request instanceof InstallSnapshotRequest install) {
+            followers
+                    .computeIfAbsent(node, key -> new FollowerProgress())
+                    .snapshotSent(install.getMeta().getLastIncludedIndex());
+        }
         AppendEntriesRequest append = request instanceof AppendEntriesRequest it ? it : null;
         long carries = append == null ? 0 : lastIndex(append);
         long term = append == null ? 0 : append.getTerm();
+        long committed = append == null ? 0 : append.getCommittedIndex();
         // The engine's questions have data, its signs of life have none.
         boolean counts = append != null && (carries > 0 || !append.hasData());
         long sentAt = System.nanoTime();
         TransferProbe takeover = request instanceof TimeoutNowRequest offer ? options.offers(node, offer) : null;
         int dataBytes = append == null ? 0 : append.getData().size();
-        // Answers to appends go on where they come in, the links' thread; others may force the disk.
-        Executor executor = append == null ? callback.executor() : Runnable::run;
+        boolean catchingUp = append != null && committed - append.getPrevLogIndex() > MAX_ENTRIES_BEHIND;
+        // An answer makes SOFAJRaft read the next entries. The links' thread takes it only if no disk is involved.
+        Executor executor = append == null || catchingUp ? callback.executor() : Runnable::run;
         Call call = new Call(executor, callback.executor());
         Message message = append == null ? (Message) request : tell(node, append, sentAt);
         CompletionStage<byte[]> sent = send(node, message, Duration.ofMillis(timeoutMs));
-        options.window().add(dataBytes);
+        options.window().add(dataBytes, catchingUp);
         var _ = sent.whenComplete((answer, failure) -> {
-            options.window().add(-dataBytes);
+            options.window().add(-dataBytes, catchingUp);
             run(call.executor(), () -> {
                 if (failure == null) {
-                    answered(new Sent(node, term, sentAt, carries, counts), answer, callback);
+                    answered(new Sent(node, term, sentAt, carries, counts, committed), answer, callback);
                 } else {
                     failed(node, failure, carries, callback);
                 }
@@ -194,7 +206,7 @@ public final class LinkRpcClient implements RpcClient {
      * @param carries the index of its last entry, 0 for none
      * @param counts whether success adds to a majority: of entries and signs of life, not of questions how far a log goes
      */
-    private record Sent(String node, long term, long sentAt, long carries, boolean counts) {}
+    private record Sent(String node, long term, long sentAt, long carries, boolean counts, long committed) {}
 
     private void answered(Sent sent, byte[] answer, InvokeCallback callback) {
         String node = sent.node();
@@ -220,7 +232,9 @@ public final class LinkRpcClient implements RpcClient {
                 options.lease().sawTerm(response.getTerm());
             }
             long index = response.getSuccess() ? Math.max(carries, response.getLastLogIndex()) : 0;
-            followers.computeIfAbsent(node, key -> new FollowerProgress()).answered(now, index, carries > 0);
+            followers
+                    .computeIfAbsent(node, key -> new FollowerProgress())
+                    .answered(now, index, carries > 0, sent.committed());
             callback.complete(message, null);
             if (carries > 0 && index > 0) {
                 options.acknowledged(node);

@@ -1,0 +1,105 @@
+package io.penstock.consensus.raft.group;
+
+import com.alipay.sofa.jraft.Closure;
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.error.RaftError;
+import io.penstock.consensus.ReplicatedLog;
+import io.penstock.consensus.ReplicatedLog.Role;
+import java.util.function.LongConsumer;
+
+/** Ties the state machine's checkpoints to SOFAJRaft's snapshots, which advance the mark. Owned by the group's loop. */
+final class CheckpointRounds {
+    private final NodeContext node;
+    private final ReplicatedLog group;
+    private final ReplicaState state;
+    private final EngineHandle handle;
+    private final ApplyQueue delivery;
+    private final LogRetention retention;
+
+    /** Receives the index at which a checkpoint begins; null when none was asked for. */
+    private LongConsumer wanted;
+
+    /** Ends SOFAJRaft's snapshot; null when none is under way. */
+    private Closure snapshot;
+
+    private long startIndex;
+
+    /** Unlike the applied index, this counts SOFAJRaft's own entries. */
+    private long committedAtStart;
+
+    CheckpointRounds(
+            NodeContext node, ReplicatedLog group, ReplicaState state, EngineHandle handle, ApplyQueue delivery) {
+        this.node = node;
+        this.group = group;
+        this.state = state;
+        this.handle = handle;
+        this.delivery = delivery;
+        this.retention = new LogRetention(node, state, handle);
+    }
+
+    void begin(LongConsumer begun) {
+        Node engine = handle.get();
+        if (engine == null
+                || group.role() == Role.STOPPED
+                || wanted != null
+                || snapshot != null
+                || handle.fetching() != null) {
+            begun.accept(-1);
+        } else if (holdsLog()) {
+            start(begun, group.appliedIndex());
+        } else {
+            wanted = begun;
+            // It takes a lock that is held while others write.
+            node.later(0, () -> engine.snapshot(status -> delivery.event(() -> answered(begun, status))));
+        }
+    }
+
+    /** SOFAJRaft has begun a snapshot at this index. */
+    void snapshotBegun(long index, Closure done) {
+        LongConsumer begun = wanted;
+        wanted = null;
+        if (begun == null || group.role() == Role.STOPPED) {
+            done.run(new Status(RaftError.ECANCELED, "nobody asked"));
+            return;
+        }
+        snapshot = done;
+        start(begun, index);
+    }
+
+    private void answered(LongConsumer begun, Status status) {
+        if (wanted == begun) {
+            wanted = null;
+            // The engine has nothing new to keep; the state machine may have.
+            start(begun, status.isOk() && group.role() != Role.STOPPED ? group.appliedIndex() : -1);
+        }
+    }
+
+    private void start(LongConsumer begun, long index) {
+        startIndex = index;
+        committedAtStart = handle.committedIndex();
+        begun.accept(index);
+    }
+
+    /** Entries up to this index are in durable checkpoints. */
+    void end(long index) {
+        boolean whole = index >= startIndex;
+        if (whole) {
+            state.log().checkpointed(committedAtStart);
+        }
+        Closure done = snapshot;
+        snapshot = null;
+        if (done == null) {
+            return;
+        }
+        if (!whole) {
+            done.run(new Status(RaftError.EINTERNAL, "the checkpoint failed"));
+        } else {
+            done.run(holdsLog() ? new Status(RaftError.ECANCELED, "a replica needs the log") : Status.OK());
+        }
+    }
+
+    private boolean holdsLog() {
+        return retention.holdsLog(group.role() == Role.LEADER);
+    }
+}

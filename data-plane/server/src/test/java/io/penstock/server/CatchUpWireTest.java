@@ -1,0 +1,195 @@
+package io.penstock.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.nats.client.Message;
+import io.nats.client.api.PublishAck;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A follower of three node processes returns after missing writes. The tests count bytes and snapshots, not time. */
+@Tag("wire")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class CatchUpWireTest {
+    private static final long MIB = 1 << 20;
+    private static final int MESSAGE = 64 << 10;
+
+    /** Enough to start a checkpoint. */
+    private static final int ROUND_MIB = 66;
+
+    private static final int HELD_MIB = 300;
+
+    @TempDir
+    private static Path directory;
+
+    private static TestingNodes nodes;
+    private static TestingClient client;
+    private static int leader;
+    private static int follower;
+    private static long acknowledged;
+
+    @BeforeAll
+    static void form() throws Exception {
+        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
+        nodes = new TestingNodes(directory, 3, null, null);
+        nodes.jetStream("loops: 1, log_retention: 1G, copy_rate: 0");
+        nodes.startAll();
+        nodes.succeed(
+                0, "stream", "add", "S", "--subjects=s", "--replicas=3", "--max-bytes=" + HELD_MIB * MIB, "--defaults");
+        nodes.awaitWhole(0, "S", 3);
+        leader = Integer.parseInt(nodes.awaitLeader(0, "S").substring(1));
+        follower = (leader + 1) % 3;
+        client = TestingClient.connect(nodes.node(leader), "a");
+        for (int i = 0; i < 30; i++) {
+            client.stream("Q" + i, "\"subjects\":[\"q" + i + "\"],\"num_replicas\":3");
+            client.publish("q" + i, 1, 2);
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        if (client != null) {
+            client.close();
+        }
+        if (nodes != null) {
+            nodes.close();
+        }
+    }
+
+    @Test
+    @Order(1)
+    void catchesUpFromTheLogAlthoughCheckpointsHavePassedIt() throws Exception {
+        stopFollower();
+        publish(3 * ROUND_MIB);
+        TestingClient.eventually().until(() -> metric(leader, "penstock_journal_retained_bytes") > 120 * MIB);
+
+        nodes.start(follower);
+
+        assertCurrentOnceReady();
+        assertThat(metric(follower, "penstock_catchup_fetched_bytes_total")).isZero();
+    }
+
+    @Test
+    @Order(2)
+    void fetchesOnlyWhatItMissedWhenTheLogIsGone() throws Exception {
+        for (int node = 0; node < 3; node++) {
+            reload(node, "log_retention: 1G", "log_retention: 1M");
+        }
+        stopFollower();
+        publish(3 * ROUND_MIB);
+        TestingClient.eventually()
+                .until(() ->
+                        metric(leader, "penstock_journal_retained_bytes") + metric(leader, "penstock_journal_bytes")
+                                < 3 * ROUND_MIB * MIB);
+
+        nodes.start(follower);
+
+        assertCurrentOnceReady();
+        assertThat(metric(follower, "penstock_catchup_fetched_bytes_total")).isBetween(MIB, (3 * ROUND_MIB + 1) * MIB);
+        assertThat(metric(follower, "penstock_catchup_snapshots_total"))
+                .as("at most one for each group")
+                .isBetween(1L, 3L);
+    }
+
+    @Test
+    @Order(3)
+    void aCopyToAnEmptyNodeShowsItsProgressAndResumesAfterAKill() throws Exception {
+        stopFollower();
+        nodes.wipe(follower);
+        nodes.jetStream("loops: 1, copy_rate: 25M");
+        nodes.start(follower);
+        TestingClient.eventually()
+                .until(() -> client.attempt("STREAM.INFO.S")
+                                .findPath("snapshot_percent")
+                                .asInt()
+                        >= 35);
+        assertThat(nodes.node(follower).get("healthz?joined=1").statusCode()).isEqualTo(503);
+        assertThat(metric(follower, "penstock_catchup_remaining_bytes")).isPositive();
+
+        nodes.kill(follower);
+        nodes.jetStream("loops: 1, copy_rate: 0");
+        publish(16);
+        nodes.start(follower);
+
+        assertCurrentOnceReady();
+        assertThat(metric(follower, "penstock_catchup_fetched_bytes_total")).isLessThan((HELD_MIB - 40) * MIB);
+    }
+
+    @Test
+    @Order(4)
+    void aRepairFetchesOnlyTheLostSegment() throws Exception {
+        stopFollower();
+        try (Stream<Path> files = Files.walk(nodes.home(follower))) {
+            Files.delete(files.filter(file -> file.toString().matches(".*/streams/S[.]\\w+/\\w+[.]seg"))
+                    .sorted()
+                    .toList()
+                    .get(8));
+        }
+
+        nodes.start(follower);
+        publish(4);
+
+        TestingClient.eventually().until(() -> metric(follower, "penstock_repair_repaired_total") == 1);
+        assertThat(metric(follower, "penstock_catchup_fetched_bytes_total"))
+                .as("that segment and the open one")
+                .isLessThan(40 * MIB);
+    }
+
+    private static void stopFollower() throws InterruptedException {
+        nodes.node(follower).terminate();
+        nodes.node(follower).awaitExit();
+    }
+
+    private static void reload(int node, String old, String setting) throws Exception {
+        Path file = nodes.home(node).resolve("node.conf");
+        Files.writeString(file, Files.readString(file).replace(old, setting));
+        nodes.node(node).signal("HUP");
+        nodes.node(node).awaitLog("Reloaded server configuration");
+    }
+
+    private static void publish(int mib) throws Exception {
+        for (int sent = 0; sent < mib; sent++) {
+            List<CompletableFuture<Message>> acks = new ArrayList<>();
+            while (acks.size() < MIB / MESSAGE) {
+                acks.add(client.nats().requestWithTimeout("s", new byte[MESSAGE], TestingClient.PATIENCE));
+            }
+            for (CompletableFuture<Message> ack : acks) {
+                acknowledged = new PublishAck(ack.get()).getSeqno();
+            }
+        }
+    }
+
+    /** The follower's own state has every message at the moment when it first reports ready. */
+    private static void assertCurrentOnceReady() throws Exception {
+        TestingNode node = nodes.node(follower);
+        TestingClient.eventually().until(() -> node.get("healthz?joined=1").statusCode() == 200);
+        assertThat(node.json("jsz?accounts=1&streams=1").findValues("last_seq"))
+                .map(JsonNode::asLong)
+                .contains(acknowledged);
+    }
+
+    private static long metric(int node, String name) throws Exception {
+        return nodes.node(node)
+                .get("metrics")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToLong(line -> (long) Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElse(-1);
+    }
+}

@@ -1,0 +1,176 @@
+package io.penstock.storage.store;
+
+import io.penstock.storage.DamagedCopyException;
+import io.penstock.storage.StorageMetrics;
+import io.penstock.storage.codec.Bytes;
+import io.penstock.storage.disk.DiskFile;
+import io.penstock.storage.disk.DiskStreams;
+import io.penstock.storage.file.StoreContext;
+import io.penstock.storage.segment.BlockIndex;
+import io.penstock.storage.segment.Manifest;
+import io.penstock.storage.segment.RecordFormat;
+import io.penstock.storage.segment.SegmentFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * One checkpoint of a stream on another replica, addressed by sequence. A method that meets a segment which the source
+ * has since dropped throws {@link NoSuchFileException}. For one thread, not the loop.
+ */
+final class RemoteStream {
+    private final StoreContext context;
+    private final CheckpointClient client;
+    private final String name;
+    private final Manifest manifest;
+    private final Path scratch;
+    private final NavigableMap<Long, Manifest.BlockEntry> byLast = new TreeMap<>();
+    private SegmentLayout cached;
+
+    /** @param scratch a directory for temporary files */
+    RemoteStream(StoreContext context, CheckpointClient client, String name, Manifest manifest, Path scratch) {
+        this.context = context;
+        this.client = client;
+        this.name = name;
+        this.manifest = manifest;
+        this.scratch = scratch;
+        manifest.blocks().stream().filter(block -> block.live() > 0).forEach(block -> byLast.put(block.last(), block));
+    }
+
+    Manifest manifest() {
+        return manifest;
+    }
+
+    /** The segments with live messages, in order. */
+    Collection<Manifest.BlockEntry> blocks() {
+        return byLast.values();
+    }
+
+    /** The first segment that ends at or after a sequence, or null. */
+    Manifest.BlockEntry blockFrom(long sequence) {
+        Map.Entry<Long, Manifest.BlockEntry> found = byLast.ceilingEntry(sequence);
+        return found == null ? null : found.getValue();
+    }
+
+    /** The ordinal of the first record at or after a sequence. Only a segment with gaps needs its index for that. */
+    int ceiling(Manifest.BlockEntry block, long sequence) throws IOException {
+        if (sequence <= block.base() || sequence > block.last()) {
+            return sequence <= block.base() ? 0 : block.count();
+        }
+        int delta = (int) (sequence - block.base());
+        return block.last() - block.base() + 1 == block.count()
+                ? delta
+                : layout(block).index().ceiling(delta);
+    }
+
+    boolean isLive(long sequence) throws IOException {
+        Manifest.BlockEntry block = blockFrom(sequence);
+        if (block == null) {
+            return false;
+        }
+        int ordinal = ceiling(block, sequence);
+        return ceiling(block, sequence + 1) > ordinal && block.isLive(ordinal);
+    }
+
+    /** Counts the live messages between two sequences, both included. */
+    long countLive(long first, long last) throws IOException {
+        long live = 0;
+        for (Manifest.BlockEntry block : byLast.tailMap(first, true).values()) {
+            if (block.base() > last) {
+                break;
+            }
+            int from = ceiling(block, first);
+            int to = ceiling(block, last + 1);
+            live += to - from - SegmentLayout.deleted(block).get(from, to).cardinality();
+        }
+        return live;
+    }
+
+    SegmentLayout layout(Manifest.BlockEntry block) throws IOException {
+        if (cached == null || cached.entry().id() != block.id()) {
+            byte[] encoded = block.index().length > 0
+                    ? block.index()
+                    : client.readIfPresent(name + "/" + SegmentFiles.indexName(block.id()));
+            BlockIndex index = BlockIndex.decode(encoded, manifest.incarnation(), block.id(), block.count());
+            cached = new SegmentLayout(block, index != null ? index : indexFromRecords(block));
+        }
+        return cached;
+    }
+
+    private BlockIndex indexFromRecords(Manifest.BlockEntry block) throws IOException {
+        byte[] bytes = read(block, RecordFormat.FILE_HEADER, block.length());
+        BlockIndex index = new BlockIndex();
+        for (int at = RecordFormat.FILE_HEADER;
+                SegmentLayout.isIntact(bytes, at);
+                at += RecordFormat.length(bytes, at)) {
+            index.add(
+                    (int) (RecordFormat.sequence(bytes, at) - block.base()),
+                    at << 1 | (RecordFormat.headersLength(bytes, at) > 0 ? 1 : 0),
+                    RecordFormat.erased(bytes, at) ? null : RecordFormat.subject(bytes, at));
+        }
+        if (index.count() != block.count()) {
+            verdict(block);
+            throw new DamagedCopyException(fileOf(block), "neither its index nor all its records can be read");
+        }
+        return index;
+    }
+
+    /** A segment's header and its bytes between two positions. What is damaged at the source may come as zeros. */
+    byte[] read(Manifest.BlockEntry block, int from, int to) throws IOException {
+        byte[] bytes = new byte[RecordFormat.FILE_HEADER + to - from];
+        try (InputStream in = openRange(block, from, to)) {
+            in.readNBytes(bytes, 0, bytes.length);
+        } catch (IOException e) {
+            if (verdict(block) == CheckpointServer.SOUND) {
+                throw e;
+            }
+        }
+        if (RecordFormat.isOtherFileHeader(bytes, RecordFormat.fileHeader(manifest.incarnation(), block.id()))) {
+            Arrays.fill(bytes, (byte) 0);
+        }
+        return bytes;
+    }
+
+    private InputStream openRange(Manifest.BlockEntry block, int from, int to) throws IOException {
+        try {
+            return client.open(fileOf(block) + ":" + from + ":" + to + CheckpointServer.RANGE);
+        } catch (NoSuchFileException e) {
+            // An older node serves whole files only.
+            Path copy = scratch.resolve("scratch" + (block.isPacked() ? SegmentFiles.PACKED : SegmentFiles.PLAIN));
+            try (InputStream in = client.open(fileOf(block));
+                    DiskFile out = context.disk.open(copy)) {
+                out.truncate(0);
+                in.transferTo(DiskStreams.output(out));
+            }
+            return CheckpointServer.range(SegmentFiles.openRead(context.disk, copy, new StorageMetrics()), from, to);
+        }
+    }
+
+    /** Has the source verify a segment, so that it finds damage too. */
+    int verdict(Manifest.BlockEntry block) throws IOException {
+        return client.read(fileOf(block) + CheckpointServer.VERDICT)[0];
+    }
+
+    /** Whether the source has a segment of the same number and the same bytes. */
+    boolean hasEqualFile(Manifest.BlockEntry own, Path file) throws IOException {
+        Manifest.BlockEntry block = byLast.get(own.last());
+        if (block == null
+                || block.id() != own.id()
+                || block.fileBytes() != own.fileBytes()
+                || !SegmentLayout.deleted(block).equals(SegmentLayout.deleted(own))) {
+            return false;
+        }
+        byte[] there = client.readIfPresent(fileOf(block) + ":" + block.fileBytes() + CheckpointServer.CHECKSUM);
+        return there != null && Bytes.getLong(there, 0) == StoreFiles.checksum(context, file, own.fileBytes());
+    }
+
+    String fileOf(Manifest.BlockEntry block) {
+        return name + "/" + block.segmentName();
+    }
+}

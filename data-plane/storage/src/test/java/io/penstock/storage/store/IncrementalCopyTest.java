@@ -1,0 +1,322 @@
+package io.penstock.storage.store;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.penstock.protocol.SubjectFilter;
+import io.penstock.storage.StorageMetrics;
+import io.penstock.storage.StoredMessage;
+import io.penstock.storage.StreamStore;
+import io.penstock.storage.disk.TestingDisk;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What a snapshot costs and what it gives, between replicas whose segments differ. */
+class IncrementalCopyTest {
+    private static final Path ROOT = Path.of("/js");
+    private static final long STREAM = 5;
+
+    /** Header, subject and payload. */
+    private static final long RECORD = 32 + 3 + 100;
+
+    private static final class Replica implements StoreTransfer.Source {
+        final StorageMetrics metrics = new StorageMetrics();
+        final CopyThrottle throttle = CopyThrottle.unlimited();
+        final StoreOptions options;
+        final boolean compressed;
+        TestingDisk disk = new TestingDisk();
+        StoreDirectory directory;
+        StreamStore store;
+        long clock = 1_000;
+        long snapshotIndex;
+        TestingDisk.Fault onRequest = (file, path) -> {};
+
+        Replica(int segmentBytes, boolean compressed) {
+            this.options = new StoreOptions(segmentBytes, 300, 600, 3000, 4, 6);
+            this.compressed = compressed;
+            directory = StoreDirectory.open(disk, ROOT, options, metrics);
+            store = directory.create("acc", "A", STREAM);
+            store.compress(compressed);
+        }
+
+        Replica append(int count) {
+            long first = store.state().lastSequence() + 1;
+            for (long i = first; i < first + count; i++) {
+                byte[] payload = "value%5d".formatted(i).repeat(10).getBytes(UTF_8);
+                store.append(i, clock + i, "s." + i % 7, payload, 0, 0, 0, payload.length);
+            }
+            return this;
+        }
+
+        /** Twice, so that compactions take effect. */
+        Replica checkpoint(long index) throws IOException {
+            store.beginCheckpoint(index, new byte[0]).write();
+            store.beginCheckpoint(index, new byte[0]).write();
+            directory.syncDirectories();
+            return this;
+        }
+
+        void catchUp(Replica source) throws IOException {
+            directory.transfer().fetch(source, throttle);
+            store.close();
+            directory.transfer().install();
+            directory.syncDirectories();
+            reopen();
+        }
+
+        void losePower(Random random) {
+            disk = disk.powerLoss(random);
+            directory = StoreDirectory.open(disk, ROOT, options, metrics);
+            reopen();
+        }
+
+        private void reopen() {
+            store = directory.open(directory.find(STREAM));
+            store.compress(compressed);
+        }
+
+        void failAfterSegments(int count) {
+            AtomicInteger left = new AtomicInteger(count);
+            onRequest = (file, path) -> {
+                if ((file.endsWith(".range") ? left.decrementAndGet() : left.get()) < 0) {
+                    throw new IOException("the link is down");
+                }
+            };
+        }
+
+        void serveAsTheRelease() {
+            onRequest = (file, path) -> {
+                if (!file.matches(".*[.](seg|sg2|idx|crc|verdict)")) {
+                    throw new NoSuchFileException(file);
+                }
+            };
+        }
+
+        List<String> content() {
+            List<String> all = new ArrayList<>(List.of(store.state().toString()));
+            for (StoredMessage m = store.next(SubjectFilter.ALL, 1);
+                    m != null;
+                    m = store.next(SubjectFilter.ALL, m.sequence() + 1)) {
+                all.add(m.sequence() + " " + m.timestampNanos() + " " + m.subject() + new String(m.payload(), UTF_8));
+            }
+            return all;
+        }
+
+        void assertEqualTo(Replica source) throws IOException {
+            assertThat(content()).isEqualTo(source.content());
+            assertThat(directory.scrub(read -> {})).isZero();
+            assertThat(metrics.damagedCount() + source.metrics.damagedCount()).isZero();
+        }
+
+        long usedBytes() {
+            return disk.totalSpace(ROOT) - disk.usableSpace(ROOT);
+        }
+
+        @Override
+        public long snapshotIndex() {
+            return snapshotIndex;
+        }
+
+        @Override
+        public byte[] manifest() throws IOException {
+            return directory.transfer().manifest();
+        }
+
+        @Override
+        public InputStream open(String file) throws IOException {
+            onRequest.check(file, ROOT);
+            return directory.transfer().open(file);
+        }
+    }
+
+    private static Replica holding(int messages, long index) throws IOException {
+        return new Replica(4096, false).append(messages).checkpoint(index);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"200,false", "2000,false", "2000,true"})
+    void fetchesOnlyWhatWasMissedAndNeedsNoRoomForASecondCopy(int held, boolean compressed) throws IOException {
+        Replica source = new Replica(4096, compressed).append(held + 50);
+        source.store.purge(SubjectFilter.ALL, 45, 0);
+        source.checkpoint(2);
+        Replica target = new Replica(7000, compressed).append(held).checkpoint(1);
+        target.disk.capacity(target.usedBytes() + 40_000);
+
+        target.catchUp(source);
+
+        target.assertEqualTo(source);
+        assertThat(target.throttle.fetchedBytes()).isEqualTo(50 * RECORD);
+    }
+
+    @Test
+    void aStreamThatDidNotChangeCostsNoRequest() throws IOException {
+        Replica source = holding(300, 7);
+        source.snapshotIndex = 9;
+        List<String> requests = new ArrayList<>();
+        source.onRequest = (file, path) -> requests.add(file);
+        Replica target = holding(300, 6);
+
+        target.catchUp(source);
+
+        target.assertEqualTo(source);
+        assertThat(requests).containsExactly(CheckpointServer.LIST);
+    }
+
+    @Test
+    void resumesAfterARestartFromAnotherSource() throws IOException {
+        Replica first = holding(1000, 2);
+        first.failAfterSegments(20);
+        Replica target = holding(0, 1);
+        assertThatThrownBy(() -> target.catchUp(first)).hasMessage("the link is down");
+        target.disk.forceDirectory(ROOT);
+        target.losePower(new Random(1));
+        Replica second = new Replica(7000, true).append(1100).checkpoint(3);
+
+        target.catchUp(second);
+
+        target.assertEqualTo(second);
+        assertThat(target.throttle.fetchedBytes()).isLessThanOrEqualTo(1100 * RECORD + 4096);
+    }
+
+    @Test
+    void finishesWhileRetentionDropsSegmentsAheadOfIt() throws IOException {
+        Replica source = holding(1500, 2);
+        AtomicInteger segments = new AtomicInteger();
+        source.onRequest = (file, path) -> {
+            if (file.endsWith(".range") && segments.getAndIncrement() % 8 == 0) {
+                source.append(70).store.purge(SubjectFilter.ALL, 0, 1500);
+                source.checkpoint(2 + segments.get());
+            }
+        };
+        Replica target = holding(0, 1);
+
+        target.catchUp(source);
+        source.onRequest = (file, path) -> {};
+        target.catchUp(source);
+
+        target.assertEqualTo(source);
+        assertThat(target.throttle.fetchedBytes())
+                .isLessThanOrEqualTo(source.store.state().lastSequence() * RECORD);
+    }
+
+    @Test
+    void anEraseThatWasMissedRemovesTheBytes() throws IOException {
+        Replica source = holding(300, 1);
+        source.store.remove(100, true);
+        source.store.remove(291, true);
+        source.checkpoint(2);
+        Replica target = holding(290, 1).append(5);
+
+        target.catchUp(source);
+        target.checkpoint(2);
+
+        target.assertEqualTo(source);
+        assertThat(target.disk.files())
+                .map(file -> new String(target.disk.bytes(file), UTF_8))
+                .anyMatch(text -> text.contains("value  101"))
+                .noneMatch(text -> text.contains("value  100") || text.contains("value  291"));
+    }
+
+    @Test
+    void keepsNothingOfAReplicaWithOtherMessagesUnderTheSameSequences() throws IOException {
+        Replica source = holding(300, 2);
+        Replica target = holding(200, 1);
+        target.clock += 5;
+        target.append(10).checkpoint(1);
+
+        target.catchUp(source);
+
+        target.assertEqualTo(source);
+    }
+
+    @Test
+    void anAbandonedCopyGivesItsRoomBack() throws IOException {
+        Replica source = holding(1000, 2);
+        source.failAfterSegments(20);
+        Replica target = holding(0, 1);
+        long before = target.usedBytes();
+        assertThatThrownBy(() -> target.catchUp(source)).hasMessage("the link is down");
+
+        target.directory.transfer().discardUnfinished();
+        target.directory.syncDirectories();
+
+        assertThat(target.usedBytes()).isEqualTo(before);
+    }
+
+    @Test
+    void keepsToItsRateAndDoublesItInEachFurtherRound() throws IOException {
+        AtomicLong now = new AtomicLong();
+        CopyThrottle throttle = new CopyThrottle(() -> 1000, now::get, now::addAndGet);
+
+        throttle.acquire(4000, 0);
+        throttle.acquire(4000, 1);
+        assertThat(now).hasValue(4_000_000_000L);
+        throttle.acquire(1, 0);
+        assertThat(now).hasValue(6_000_000_000L);
+    }
+
+    static LongStream seeds() {
+        return LongStream.range(0, Long.getLong("penstock.seeds", 30));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void equalsTheSourceAfterRandomChangesAndPowerLosses(long seed) throws IOException {
+        Random random = new Random(seed);
+        Replica source = new Replica(4096 + random.nextInt(4000), random.nextBoolean());
+        Replica target = new Replica(4096 + random.nextInt(4000), random.nextBoolean());
+        if (seed % 4 == 3) {
+            source.serveAsTheRelease();
+        }
+        for (long index = 1; index < 12; index += 3) {
+            change(random, index, source, target);
+            change(random, index + 1, source);
+            target.disk.crashAfter(random.nextInt(120));
+            try {
+                target.directory.transfer().fetch(source, target.throttle);
+            } catch (IOException e) {
+                assertThat(e).hasMessageContaining("the power is gone");
+            }
+            target.losePower(random);
+            change(random, index + 2, source);
+
+            target.catchUp(source);
+            target.losePower(random);
+
+            target.assertEqualTo(source);
+        }
+    }
+
+    private static void change(Random random, long index, Replica... replicas) throws IOException {
+        long seed = random.nextLong();
+        for (Replica replica : replicas) {
+            Random same = new Random(seed);
+            for (int step = 0; step < 8; step++) {
+                long last = replica.append(1 + same.nextInt(40)).store.state().lastSequence();
+                long from = 1 + same.nextLong(last);
+                switch (same.nextInt(5)) {
+                    case 0 -> replica.store.purge(SubjectFilter.ALL, 1 + from / 3, 0);
+                    case 1 -> replica.store.remove(from, true);
+                    case 2 -> same.longs(80, from, from + 60).forEach(each -> replica.store.remove(each, false));
+                    default -> {}
+                }
+                if (step == 7 || random.nextInt(3) == 0) {
+                    replica.checkpoint(index);
+                }
+            }
+        }
+    }
+}
