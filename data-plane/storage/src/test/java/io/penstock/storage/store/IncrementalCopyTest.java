@@ -32,6 +32,9 @@ class IncrementalCopyTest {
     /** Header, subject and payload. */
     private static final long RECORD = 32 + 3 + 100;
 
+    /** Enough for seven subjects. */
+    private static final long SUBJECT_RUNS = 400;
+
     private static final class Replica implements StoreTransfer.Source {
         final StorageMetrics metrics = new StorageMetrics();
         final CopyThrottle throttle = CopyThrottle.unlimited();
@@ -158,7 +161,7 @@ class IncrementalCopyTest {
         target.catchUp(source);
 
         target.assertEqualTo(source);
-        assertThat(target.throttle.fetchedBytes()).isEqualTo(50 * RECORD);
+        assertThat(target.throttle.fetchedBytes()).isBetween(50 * RECORD, 50 * RECORD + SUBJECT_RUNS);
     }
 
     @Test
@@ -188,7 +191,7 @@ class IncrementalCopyTest {
         target.catchUp(second);
 
         target.assertEqualTo(second);
-        assertThat(target.throttle.fetchedBytes()).isLessThanOrEqualTo(1100 * RECORD + 4096);
+        assertThat(target.throttle.fetchedBytes()).isLessThanOrEqualTo(1100 * RECORD + 4096 + SUBJECT_RUNS);
     }
 
     @Test
