@@ -140,7 +140,7 @@ class ChunkedManifestTest {
         assertThat(metrics.damagedCount() + metrics.unknownCount()).isZero();
     }
 
-    private enum Damage {
+    enum Damage {
         FLIPPED,
         CUT,
         REMOVED;
