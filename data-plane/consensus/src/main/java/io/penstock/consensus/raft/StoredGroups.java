@@ -78,7 +78,7 @@ public final class StoredGroups {
         return marks.last();
     }
 
-    private static Snapshots.Staged noCopies(String source) throws IOException {
+    private static Snapshots.Staged noCopies(String source, long index) throws IOException {
         throw new IOException("no copies before the engine runs");
     }
 
