@@ -22,7 +22,7 @@ public record CatchUpFigures(
         long behind = 0;
         long remaining = 0;
         for (HostedGroup group : hosts.groups().replicas()) {
-            behind += group.context().current() ? 0 : 1;
+            behind += group.caughtUp() ? 0 : 1;
             SnapshotProgress snapshot = group.log() instanceof RaftGroup raft ? raft.fetching() : null;
             remaining += snapshot == null ? 0 : snapshot.totalBytes() - snapshot.bytes();
         }

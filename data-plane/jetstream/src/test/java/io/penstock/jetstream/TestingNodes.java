@@ -222,7 +222,12 @@ final class TestingNodes {
             }
 
             @Override
-            public void discardUnfinished() throws IOException {
+            public void markDiverged(long id) {
+stores.transfer().markDiverged(id);
+}
+
+@Override
+public void discardUnfinished() throws IOException {
                 stores.transfer().discardUnfinished();
             }
 

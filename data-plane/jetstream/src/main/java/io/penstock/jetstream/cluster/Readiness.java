@@ -72,7 +72,7 @@ public final class Readiness {
             HostedGroup replica = hosts.groups().replica(entry.name());
             if (entry.target().contains(settings.name())
                     && (replica == null
-                            || !replica.context().current()
+                            || !replica.caughtUp()
                             || entry.rejoining().contains(settings.name()))) {
                 return "this server is catching up in group " + entry.name();
             }

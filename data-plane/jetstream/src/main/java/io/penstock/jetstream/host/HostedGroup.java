@@ -216,7 +216,7 @@ public final class HostedGroup {
         return applier.streams();
     }
 
-    /** The local name. Any thread, as the four below. */
+    /** The local name. Any thread, as the five below. */
     public String name() {
         return applier.name();
     }
@@ -229,7 +229,12 @@ public final class HostedGroup {
         return applier.leading();
     }
 
-    /** Whether this node leads the group and has started all its streams. */
+    /** Whether this replica is current and has a usable copy of every stream. */
+public boolean caughtUp() {
+return applier.current() && !repairs.replacing();
+}
+
+/** Whether this node leads the group and has started all its streams. */
     public boolean leadsAllStreams() {
         return leading() && !reconciler.takingOver();
     }

@@ -28,6 +28,9 @@ public interface Copies {
     /** At the leader: reads a piece of a file that was described; empty at its end. */
     CompletionStage<byte[]> read(String file, long offset);
 
-    /** Deletes what interrupted snapshots and repairs have left. */
+    /** Keeps snapshots from trusting a stream's files, also after a restart. */
+void markDiverged(long id);
+
+/** Deletes what interrupted snapshots and repairs have left. */
     void discardUnfinished() throws IOException;
 }

@@ -205,7 +205,12 @@ public final class GroupCopies implements Copies {
     }
 
     @Override
-    public void discardUnfinished() throws IOException {
+    public void markDiverged(long id) {
+transfer.markDiverged(id);
+}
+
+@Override
+public void discardUnfinished() throws IOException {
         transfer.discardUnfinished();
     }
 

@@ -84,6 +84,8 @@ public final class Repairs {
     /** The stream that is being fetched. */
     private long fetching;
 
+    private volatile boolean replacing;
+
     public Repairs(GroupContext group, PeerRequests peers, RepairCounts counts, Consumer<StreamMachine> changed) {
         this.group = group;
         this.counts = counts;
@@ -131,6 +133,9 @@ public final class Repairs {
     /** A stream differs from the majority of its replicas. */
     public void diverged(long id) {
         want(id, Purpose.REPLACE, "differs from the other replicas");
+if (copies != null) {
+copies.markDiverged(id);
+}
     }
 
     /** A stream is to be fetched from another replica. */
@@ -155,6 +160,11 @@ public final class Repairs {
 
     /** This node is about to lead: a stream that rests only for its copy serves, since there may be no better one. */
     public void beforeLeading() {
+        for (long id : wanted.keySet()) {
+            if (group.streams().diverged(id) && !group.streams().repairing(id)) {
+                group.streams().beginRepair(id);
+            }
+        }
         if (!life.is(State.IDLE) && resume(fetching) && life.is(State.FETCHING)) {
             life.transitionTo(State.OVERTAKEN);
         }
@@ -186,7 +196,8 @@ public final class Repairs {
     private void go() {
         StreamSet streams = group.streams();
         wanted.entrySet().removeIf(e -> e.getValue().purpose == Purpose.MEND && streams.get(e.getKey()) == null);
-        if (wanted.isEmpty() || group.isStopped()) {
+        replacing = wanted.values().stream().anyMatch(need -> need.purpose == Purpose.REPLACE);
+if (wanted.isEmpty() || group.isStopped()) {
             discardUnfinished();
             return;
         }
@@ -304,6 +315,11 @@ public final class Repairs {
     /** A snapshot replaces the streams that could not be opened. The others keep their segments, and need their repair. */
     public void beforeSnapshot() {
         wanted.keySet().removeIf(id -> group.streams().get(id) == null);
+    }
+
+    /** Whether a stream is unusable here until a copy replaces it. Any thread. */
+    public boolean replacing() {
+        return replacing;
     }
 
     public boolean idle() {

@@ -508,7 +508,7 @@ final class FileBlock extends Block {
     @Override
     public void erase(int ordinal) {
         store.obsolete.noteErased(sequenceAt(ordinal));
-        SegmentFiles.markErased(context.disk, store.directory, context.events);
+        SegmentFiles.mark(context.disk, store.directory.resolve(SegmentFiles.ERASED), context.events);
         if (packed) {
             erasing = true;
             erased(ordinal);

@@ -18,7 +18,10 @@ public final class SegmentFiles {
     /** An empty file in the directory of a stream from which a message was ever erased. */
     public static final String ERASED = "erased";
 
-    private SegmentFiles() {}
+    /** An empty file in the directory of a stream that differs from the other replicas. */
+public static final String DIVERGED = "diverged";
+
+private SegmentFiles() {}
 
     public static String name(long id, boolean packed) {
         return name(id, packed ? PACKED : PLAIN);
@@ -79,9 +82,8 @@ public final class SegmentFiles {
         return PackedFile.open(disk.openRead(path), path, events, unpacked);
     }
 
-    /** Creates the {@link #ERASED} file, which the next checkpoint makes durable. */
-    public static void markErased(Disk disk, Path directory, StorageListener events) {
-        Path mark = directory.resolve(ERASED);
+    /** Creates an empty file, which the next checkpoint makes durable. */
+public static void mark(Disk disk, Path mark, StorageListener events) {
         try {
             if (!disk.exists(mark)) {
                 disk.open(mark).close();

@@ -33,7 +33,10 @@ final class StagedStream {
     /** Fetched bytes that a crash may cost, in segments. A large stream adds a thousandth of its size. */
     private static final int MAX_UNSAVED_SEGMENTS = 4;
 
-    private final StoreContext context;
+    /** A copy leaves more free than the reserve below which the node refuses publishes. */
+private static final long MAX_RESERVE_BYTES = 512L << 20;
+
+private final StoreContext context;
     private final Path own;
     private final Path directory;
     private final Path progress;
@@ -160,6 +163,10 @@ final class StagedStream {
 
     /** Stores a fetched segment and its index durably. */
     Manifest.BlockEntry write(SegmentLayout layout, byte[] bytes, boolean compress) throws IOException {
+        long reserve = Math.min(MAX_RESERVE_BYTES, context.disk.totalSpace(directory) / 16);
+        if (context.disk.usableSpace(directory) - bytes.length < reserve) {
+            throw new IOException("no room for the copy of " + own + ": enlarge the disk, or start this node with an empty store");
+        }
         long id = layout.entry().id();
         int fileBytes;
         try (DiskFile file = context.disk.open(directory.resolve(SegmentFiles.name(id, compress)))) {

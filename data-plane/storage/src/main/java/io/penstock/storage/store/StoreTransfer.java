@@ -137,7 +137,8 @@ public final class StoreTransfer {
         for (CheckpointSummary stream : streams) {
             String name = stream.name();
             StagedStream staged = new StagedStream(context, root, incoming, name);
-            Manifest own = ownCheckpoint(staged.own());
+            boolean diverged = context.disk.exists(staged.own().resolve(SegmentFiles.DIVERGED));
+Manifest own = diverged ? null : ownCheckpoint(staged.own());
             long before = done;
             LongConsumer progress = bytes -> source.progress(before + Math.min(bytes, stream.bytes()), total);
             if (own != null && CheckpointSummary.of(name, own).covers(stream, source.snapshotIndex())) {
@@ -164,6 +165,15 @@ public final class StoreTransfer {
      * @param lengths of linked segments that the store may have appended to since its checkpoint
      */
     private record Marker(Set<String> streams, Map<String, Integer> lengths) {}
+
+    /** Keeps snapshots from using a stream's files, until a copy replaces them. */
+    public void markDiverged(long incarnation) {
+        for (Path path : directory.streamDirectories()) {
+            if (StoreNames.incarnation(path) == incarnation) {
+                SegmentFiles.mark(context.disk, path.resolve(SegmentFiles.DIVERGED), context.events);
+            }
+        }
+    }
 
     private Manifest ownCheckpoint(Path own) {
         try {

@@ -101,7 +101,7 @@ final class StreamFetch {
         // An older source does not say whether it has erased messages.
         byte[] erased = attempt.client.readIfPresent(name + CheckpointServer.ERASED);
         if (erased != null && erased[0] == 1) {
-            SegmentFiles.markErased(context.disk, staged.directory(), context.events);
+            SegmentFiles.mark(context.disk, staged.directory().resolve(SegmentFiles.ERASED), context.events);
         }
         for (BlockEntry block : staged.blocks()) {
             applyDeletes(block, erased == null || erased[0] == 1);

@@ -156,7 +156,7 @@ class IncrementalCopyTest {
         source.store.purge(SubjectFilter.ALL, 45, 0);
         source.checkpoint(2);
         Replica target = new Replica(7000, compressed).append(held).checkpoint(1);
-        target.disk.capacity(target.usedBytes() + 40_000);
+        target.disk.capacity(target.usedBytes() + 60_000);
 
         target.catchUp(source);
 
@@ -243,6 +243,30 @@ class IncrementalCopyTest {
         target.catchUp(source);
 
         target.assertEqualTo(source);
+    }
+
+    @Test
+    void keepsNothingOfAStreamThatIsKnownToDiffer() throws IOException {
+        Replica source = holding(300, 1);
+        source.store.remove(100, false);
+        source.append(1).checkpoint(2);
+        Replica target = holding(300, 1);
+        target.store.remove(101, false);
+        target.directory.transfer().markDiverged(STREAM);
+        target.checkpoint(1).losePower(new Random(1));
+
+        target.catchUp(source);
+
+        target.assertEqualTo(source);
+    }
+
+    @Test
+    void stopsBeforeTheDiskIsFull() throws IOException {
+        Replica target = holding(0, 1);
+        target.disk.capacity(200_000);
+
+        assertThatThrownBy(() -> target.catchUp(holding(2000, 2))).hasMessageContaining("no room for the copy");
+        assertThat(target.disk.usableSpace(ROOT)).isPositive();
     }
 
     @Test

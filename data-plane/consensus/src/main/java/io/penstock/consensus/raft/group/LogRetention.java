@@ -1,5 +1,8 @@
 package io.penstock.consensus.raft.group;
 
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import java.util.Set;
+import io.penstock.consensus.raft.membership.Members;
 import io.penstock.consensus.raft.rpc.FollowerProgress;
 import io.penstock.storage.journal.JournalGroup;
 import java.io.IOException;
@@ -49,8 +52,15 @@ final class LogRetention {
         }
         JournalGroup log = state.log();
         return allowed > 0
+                && markHasPresentVoters()
                 && log.lastIndex() - log.firstIndex() < MAX_ENTRIES
                 && log.retainedBytes() < Math.min(allowed, freeBytes() / FREE_SPACE_DIVISOR);
+    }
+
+    /** A node whose journal is damaged reads the voters from the mark. */
+    private boolean markHasPresentVoters() {
+        SnapshotMeta mark = state.marks().last();
+        return mark != null && Set.copyOf(Members.of(mark).voters()).equals(Set.copyOf(state.members().voters()));
     }
 
     /** The journal that may be kept for a replica; 0 when it needs none, or needs entries that are already gone. */

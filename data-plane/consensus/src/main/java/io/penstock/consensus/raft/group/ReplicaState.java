@@ -40,6 +40,8 @@ final class ReplicaState {
         this.engine = engine;
         this.row = node.table().find(group);
         this.log = node.journal().group(row.number());
+        // What an earlier process retained must not make publishers wait.
+        log.checkpointed(log.lastIndex());
         this.reserve = new VoteReserve(node.disk(), node.votePath(row));
         this.marks = new MarkStorage(node.markFile(row), node.name(), copies);
         marks.load();
