@@ -662,3 +662,33 @@ tests:
       - {series: 'penstock_cluster_version{job="penstock-broker",instance="n1"}', values: 3x30 4x99}
     alert_rule_test:
       - {alertname: PenstockClusterVersionBehind, eval_time: 130m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_balancer_obstacles{job="penstock-broker",instance="n1",kind="no_node"}', values: 1x20}
+    alert_rule_test:
+      - alertname: PenstockBalancerBlocked
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-broker, kind: no_node}
+            exp_annotations: {summary: "The balancer has been blocked for 15 minutes: no_node.", runbook: "docs/operations/runbooks.md#balancer-blocked"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_balancer_obstacles{job="penstock-broker",instance="n1",kind="no_node"}', values: 1x10 0x20}
+    alert_rule_test:
+      - {alertname: PenstockBalancerBlocked, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_balancer_paused{job="penstock-broker",instance="n1"}', values: 1x370}
+    alert_rule_test:
+      - alertname: PenstockBalancerPaused
+        eval_time: 370m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-broker}
+            exp_annotations: {summary: "The balancer has been paused for 6 hours, so lost nodes are not replaced.", runbook: "docs/operations/runbooks.md#balancer-blocked"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_balancer_paused{job="penstock-broker",instance="n1"}', values: 1x10 0x370}
+    alert_rule_test:
+      - {alertname: PenstockBalancerPaused, eval_time: 370m, exp_alerts: []}

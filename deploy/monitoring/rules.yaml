@@ -305,3 +305,20 @@ groups:
         annotations:
           summary: "The cluster has not switched to its nodes' newer format for 2 hours."
           runbook: docs/operations/runbooks.md#upgrade-stuck
+
+  - name: penstock-balancer
+    rules:
+      - alert: PenstockBalancerBlocked
+        expr: max by (job, kind) (max_over_time(penstock_balancer_obstacles[2m])) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The balancer has been blocked for 15 minutes: {{ $labels.kind }}."
+          runbook: docs/operations/runbooks.md#balancer-blocked
+      - alert: PenstockBalancerPaused
+        expr: max by (job) (max_over_time(penstock_balancer_paused[2m])) > 0
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "The balancer has been paused for 6 hours, so lost nodes are not replaced."
+          runbook: docs/operations/runbooks.md#balancer-blocked

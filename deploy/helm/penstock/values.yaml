@@ -118,6 +118,8 @@ broker:
     # Such as 70GB. Defaults: 3/4 of the volume as it is at the node's start, and a share of the memory.
     maxFile: ""
     maxMemory: ""
+    # How long a node may be offline before its replicas are rebuilt on other nodes. Default: 15m.
+    replaceAfter: ""
     # Encrypts a new store with the Secret's key store-key; previousKey also reads store-key-previous.
     encrypted: false
     previousKey: false

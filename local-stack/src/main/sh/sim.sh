@@ -1,5 +1,5 @@
 # Sourced by ./penstock: simulations of streams, consumers, metadata and elections by seeds.
-SIMULATIONS="stream replicated deadletters sourcing cluster metadata elections"
+SIMULATIONS="stream replicated deadletters sourcing cluster balancer metadata elections"
 
 sim_help() {
   cat <<'EOF'
@@ -13,6 +13,7 @@ Tells how far it is, each seed that fails at once, and all of them in the end; p
   sourcing    the same faults against mirrors, sources, counters and schedules
   deadletters three nodes: dead letters, redrives and keyed delivery under the same faults
   cluster     four nodes with metadata: lost disks, members that come and go
+  balancer    100 modelled nodes that join, fail, drain and fill: the plan heals, spreads and comes to rest
   metadata    the metadata's log and snapshots on three nodes
   elections   three or five voters: kills, pauses and cut links; no two leases at once, a leader soon after
 EOF
@@ -25,6 +26,7 @@ sim_test() {
     sourcing) echo SourcingSimulationTest ;;
     deadletters) echo DeadLetterSimulationTest ;;
     cluster) echo ClusterSimulationTest ;;
+    balancer) echo BalancerSimulationTest ;;
     metadata) echo MetaSimulationTest ;;
     elections) echo ElectionSimulationTest ;;
     *) die "no simulation is called '$1': there are $SIMULATIONS." ;;

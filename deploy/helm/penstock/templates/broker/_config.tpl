@@ -57,6 +57,9 @@ jetstream {
   {{- if $broker.zones.required }}
   unique_tag: "az:"
   {{- end }}
+  {{- with $broker.jetstream.replaceAfter }}
+  replace_after: {{ . | quote }}
+  {{- end }}
   {{- with $broker.jetstream.maxFile }}
   max_file: {{ . }}
   {{- end }}

@@ -30,6 +30,11 @@ public interface GroupLoop extends Executor {
         return false;
     }
 
+    /** Nanoseconds spent in tasks and timers so far; asked on the loop. Tasks take none in virtual time. */
+    default long busyNanos() {
+        return 0;
+    }
+
     /** Whether the calling thread is the loop. */
     boolean inLoop();
 

@@ -38,6 +38,9 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
     /** Owned by the loop thread. */
     private final TimerHeap<LoopTimer> timers = new TimerHeap<>();
 
+    /** Owned by the loop thread. */
+    private long busyNanos;
+
     private volatile boolean closing;
 
     /**
@@ -113,6 +116,11 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
     @Override
     public boolean idle() {
         return tasks.isEmpty();
+    }
+
+    @Override
+    public long busyNanos() {
+        return busyNanos;
     }
 
     @Override
@@ -211,6 +219,7 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
             LOG.error("task failed on loop {}", thread.getName(), e);
         }
         long ended = System.nanoTime();
+        busyNanos += ended - begun;
         turns.accept(ended - begun);
         return ended;
     }

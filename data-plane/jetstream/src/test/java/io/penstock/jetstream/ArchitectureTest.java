@@ -28,6 +28,7 @@ class ArchitectureTest {
             ".region",
             ".cluster",
             ".api.cluster",
+            ".cluster.balance",
             ".cluster.placement",
             ".cluster.membership",
             ".cluster.hosting",

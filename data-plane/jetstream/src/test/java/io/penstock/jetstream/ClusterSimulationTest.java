@@ -44,7 +44,9 @@ class ClusterSimulationTest {
         private String unsettled;
 
         Run(int seed) {
-            cluster = new TestingMembers(seed, 4, 4, "");
+            // With every second seed, the balancer replaces the node that is away.
+            long replaceAfter = (seed % 2 == 0 ? 2 : 900) * SECOND;
+            cluster = new TestingMembers(seed, 4, 4, "", TestingMembers.NodeLimits.AMPLE, 1, replaceAfter);
             cluster.awaitGroups(4);
             random = cluster.nodes.random();
             cluster.nodes.onPersist((node, what) -> dangerous && away == null && random.nextInt(300) == 0);
@@ -84,7 +86,7 @@ class ClusterSimulationTest {
         }
 
         private void step() {
-            switch (random.nextInt(22)) {
+            switch (random.nextInt(23)) {
                 case 0, 1, 2 -> create();
                 case 3 -> delete();
                 case 4, 5, 6, 7, 8 -> publish();
@@ -97,6 +99,7 @@ class ClusterSimulationTest {
                 case 17 -> wipe();
                 case 18 -> cluster.nodes.run(random.nextLong(5 * SECOND));
                 case 19, 20 -> update();
+                case 21 -> cluster.system("META.BALANCER." + (random.nextInt(3) == 0 ? "PAUSE" : "RESUME"), "");
                 default -> names();
             }
         }

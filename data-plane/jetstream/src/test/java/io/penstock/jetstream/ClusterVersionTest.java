@@ -57,7 +57,7 @@ class ClusterVersionTest {
         cluster.nodes.run(20 * SECOND);
         assertThat(joined("n4")).isFalse();
 
-        cluster.nodes.version("n4", 3);
+        cluster.nodes.version("n4", 4);
         cluster.nodes.run(20 * SECOND);
         assertThat(joined("n4")).isTrue();
     }

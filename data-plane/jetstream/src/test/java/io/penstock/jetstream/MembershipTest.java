@@ -158,6 +158,11 @@ class MembershipTest {
         String leader = cluster.metaLeader().name;
         for (String[] request : new String[][] {
             {"META.LEADER.STEPDOWN", ""},
+            {"META.BALANCER.INFO", ""},
+            {"META.BALANCER.PAUSE", ""},
+            {"META.BALANCER.RESUME", ""},
+            {"META.BALANCER.DRAIN", "{\"node\":\"n1\"}"},
+            {"META.BALANCER.CANCEL_DRAIN", "{\"node\":\"n1\"}"},
             {"META.RESCUE", "{\"quorum_needed\":1}"},
             {"SERVER.REMOVE", "{\"peer\":\"n1\"}"},
             {"SERVER.EVACUATE", "{\"peer\":\"n1\"}"},

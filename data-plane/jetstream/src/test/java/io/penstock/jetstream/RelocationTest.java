@@ -48,6 +48,8 @@ class RelocationTest {
     }
 
     private List<String> waiting() {
+        // The report follows with the balancer's next round.
+        cluster.nodes.run(3 * SECOND);
         return cluster.metaLeader().cluster.waiting();
     }
 

@@ -50,6 +50,7 @@ final class TestingLoops {
         loop.stalls++;
         var _ = base.schedule(nanos, () -> {
             loop.stalls--;
+            loop.stalledNanos += nanos;
             loop.tasks.forEach(task -> base.execute(this::runNext));
         });
     }
@@ -71,6 +72,7 @@ final class TestingLoops {
     private final class Loop implements GroupLoop {
         private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
         private int stalls;
+        private long stalledNanos;
 
         private void run(Runnable task) {
             running = this;
@@ -116,6 +118,11 @@ final class TestingLoops {
         @Override
         public long steady() {
             return base.steady();
+        }
+
+        @Override
+        public long busyNanos() {
+            return stalledNanos;
         }
 
         @Override

@@ -112,7 +112,8 @@ final class TestingMembers {
                             () -> founders,
                             account -> {},
                             20 * SECOND,
-                            groupsLed),
+                            groupsLed,
+                            replaceNanos),
                     disks.get(name),
                     Path.of("/meta"),
                     nodes.loop(name));
@@ -215,6 +216,12 @@ final class TestingMembers {
             if (host.group(group) != null) {
                 host.close(group);
                 member.raft.remove(group);
+                try {
+                    disks.get(member.name)
+                            .rename(Path.of("/groups/" + group), Path.of("/groups/" + group + "." + nodes.now()));
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
             }
         }
 
@@ -237,6 +244,7 @@ final class TestingMembers {
     final Map<String, Long> memoryBudgets = new TreeMap<>();
 
     private final int groupsLed;
+    private final long replaceNanos;
     private final String uniqueTag;
     private final int founders;
     private final NodeLimits limits;
@@ -255,6 +263,12 @@ final class TestingMembers {
 
     /** @param groupsLed most default groups that each node is to lead */
     TestingMembers(long seed, int founders, int all, String uniqueTag, NodeLimits limits, int groupsLed) {
+        this(seed, founders, all, uniqueTag, limits, groupsLed, 900 * SECOND);
+    }
+
+    TestingMembers(
+            long seed, int founders, int all, String uniqueTag, NodeLimits limits, int groupsLed, long replaceNanos) {
+        this.replaceNanos = replaceNanos;
         this.groupsLed = groupsLed;
         this.limits = limits;
         this.founders = founders;

@@ -57,6 +57,8 @@ class UsageChurnTest {
             }
             remove(name);
         }
+        // The last stream's leader learns of the deletion after the client does.
+        cluster.nodes.run(SECOND);
         awaitEqual(CYCLES);
         assertThat(scanned()).isZero();
         assertThat(told()).isZero();

@@ -189,7 +189,9 @@ final class ClusterPart implements ClusterJoin {
                 () -> maxHaAssets,
                 broker.cluster()::expectedJetStreamNodes,
                 accounts,
-                ClusterSettings.BALANCE_NANOS);
+                ClusterSettings.BALANCE_NANOS,
+                ClusterSettings.MAX_GROUPS_LED,
+                options.jetStream().replaceAfter().toNanos());
         node = new ClusterNode(hosts, groups, raft, links, settings, disk, directory.resolve("cluster"), writer);
         return node;
     }

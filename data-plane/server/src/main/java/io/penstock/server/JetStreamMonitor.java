@@ -8,6 +8,7 @@ import io.penstock.jetstream.JetStream;
 import io.penstock.jetstream.JetStreamStats;
 import io.penstock.jetstream.StorageFigures;
 import io.penstock.jetstream.cluster.ClusterReports;
+import io.penstock.jetstream.cluster.balance.BalancerStatus;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.protocol.jetstream.ClusterInfo;
 import io.penstock.protocol.jetstream.ConsumerInfo;
@@ -78,6 +79,11 @@ final class JetStreamMonitor implements JetStreamSource {
             }
         }
         return page;
+    }
+
+    @Override
+    public BalancerStatus balancer() {
+        return cluster == null ? null : cluster.ask(ClusterReports::balancer, null);
     }
 
     @Override

@@ -225,6 +225,8 @@ record Reload(List<String> changes, boolean auth) {
             throw new ConfigException(null, REFUSED + "JetStreamKey, JetStreamOldKey or JetStreamCipher");
         }
         requireSame("JetStreamUniqueTag", old.uniqueTag(), next.uniqueTag());
+        requireSame(
+                "JetStreamReplaceAfter", Durations.format(old.replaceAfter()), Durations.format(next.replaceAfter()));
         requireSame("JetStreamLoops", old.loops(), next.loops());
         requireSame("NoJetStreamStrict", !old.strict(), !next.strict());
         requireSame("SyncAlways", old.syncAlways(), next.syncAlways());

@@ -60,6 +60,9 @@ final class TestingNodes implements AutoCloseable {
     /** Further keys of the jetstream block. */
     private String jetStream = "";
 
+    /** How many nodes form the cluster. Further nodes share their zones. */
+    private int founders;
+
     private String accountsInFile = """
             accounts {
               $SYS { users: [ { user: sys, password: sys } ] }
@@ -84,6 +87,7 @@ final class TestingNodes implements AutoCloseable {
         clients = ports.subList(0, count);
         routes = ports.subList(count, 2 * count);
         nodes = new TestingNode[count];
+        founders = count;
     }
 
     static Path cli() {
@@ -105,6 +109,10 @@ final class TestingNodes implements AutoCloseable {
     /** Adds keys to the jetstream block of the nodes that start from now on. */
     void jetStream(String keys) {
         jetStream = ", " + keys;
+    }
+
+    void founders(int count) {
+        founders = count;
     }
 
     /** Replaces the accounts of the nodes that start from now on. */
@@ -134,7 +142,10 @@ final class TestingNodes implements AutoCloseable {
         String accounts = identities == null ? accountsInFile : identities.configuration(home.resolve("jwt"));
         String list = String.join(
                 ", ",
-                routes.stream().map(r -> "\"nats-route://127.0.0.1:" + r + "\"").toList());
+                routes.stream()
+                        .limit(founders)
+                        .map(r -> "\"nats-route://127.0.0.1:" + r + "\"")
+                        .toList());
         String cluster = """
                 cluster {
                   name: C1, listen: "127.0.0.1:%d", routes: [%s]
@@ -153,7 +164,7 @@ final class TestingNodes implements AutoCloseable {
                 %s
                 """.formatted(
                         node,
-                        "abcde".charAt(node),
+                        "abcde".charAt(node % founders),
                         clients.get(node),
                         home.resolve("store"),
                         jetStream,

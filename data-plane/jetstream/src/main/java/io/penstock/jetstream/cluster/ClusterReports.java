@@ -7,6 +7,8 @@ import io.penstock.consensus.Replica;
 import io.penstock.consensus.ReplicatedLog.Role;
 import io.penstock.jetstream.account.PeerViews;
 import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.cluster.balance.BalancerRounds;
+import io.penstock.jetstream.cluster.balance.BalancerStatus;
 import io.penstock.jetstream.cluster.hosting.ContentsMeter;
 import io.penstock.jetstream.cluster.hosting.LocalGroups;
 import io.penstock.jetstream.cluster.hosting.NodeContents;
@@ -36,6 +38,7 @@ public final class ClusterReports {
     private final ClusterSettings settings;
     private final MembershipStatus membership;
     private final Readiness readiness;
+    private final BalancerRounds balancer;
 
     public ClusterReports(
             MetaMachine machine,
@@ -44,7 +47,8 @@ public final class ClusterReports {
             PlacementCandidates nodes,
             ClusterSettings settings,
             MembershipStatus membership,
-            Readiness readiness) {
+            Readiness readiness,
+            BalancerRounds balancer) {
         this.machine = machine;
         this.groups = groups;
         this.meter = meter;
@@ -52,6 +56,7 @@ public final class ClusterReports {
         this.settings = settings;
         this.membership = membership;
         this.readiness = readiness;
+        this.balancer = balancer;
     }
 
     /** The metadata's group, as {@code meta_cluster} shows it. */
@@ -185,6 +190,11 @@ public final class ClusterReports {
     public List<String> replicas(String account, String stream) {
         StreamAssignment found = machine.state().stream(account, stream);
         return found == null ? List.of() : machine.state().replicas(found.group());
+    }
+
+    /** The balancer's plan; null unless this node leads the metadata. */
+    public BalancerStatus balancer() {
+        return balancer.status();
     }
 
     /** Whether this node leads the metadata. */

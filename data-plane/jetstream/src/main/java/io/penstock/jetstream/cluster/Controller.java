@@ -2,6 +2,7 @@ package io.penstock.jetstream.cluster;
 
 import io.penstock.consensus.Replica;
 import io.penstock.consensus.link.VersionRange;
+import io.penstock.jetstream.cluster.balance.BalancerRounds;
 import io.penstock.jetstream.cluster.membership.ClusterFormation;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.cluster.meta.GroupEntry;
@@ -11,7 +12,6 @@ import io.penstock.jetstream.cluster.meta.MetaState;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.placement.GroupPlacer;
 import io.penstock.jetstream.cluster.placement.MetaVoters;
-import io.penstock.jetstream.cluster.placement.Relocations;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
 import java.util.List;
@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The metadata leader's own work: chooses the metadata's voters, makes the default groups, replaces nodes that leave a
- * group, and moves streams that cannot stay. One change at a time. Owned by the control loop.
+ * The metadata leader's own work: chooses the metadata's voters, makes the default groups, and runs the
+ * balancer. Owned by the control loop.
  */
 public final class Controller {
     private static final Logger LOG = LoggerFactory.getLogger(Controller.class);
@@ -33,7 +33,7 @@ public final class Controller {
     private final GroupPlacer placer;
     private final ReplicaChanges replicas;
     private final LeaderTransfers transfers;
-    private final Relocations relocations;
+    private final BalancerRounds balancer;
     private boolean proposing;
 
     public Controller(
@@ -43,7 +43,8 @@ public final class Controller {
             PeerRpc rpc,
             GroupPlacer placer,
             ReplicaChanges replicas,
-            LeaderTransfers transfers) {
+            LeaderTransfers transfers,
+            BalancerRounds balancer) {
         this.settings = settings;
         this.machine = machine;
         this.formation = formation;
@@ -51,7 +52,7 @@ public final class Controller {
         this.placer = placer;
         this.replicas = replicas;
         this.transfers = transfers;
-        this.relocations = new Relocations(machine, placer);
+        this.balancer = balancer;
     }
 
     /** Answers the other nodes from now on. */
@@ -86,28 +87,23 @@ public final class Controller {
             propose(List.of(new MetaRecord.Founded(formation.founding().origin())));
             return;
         }
-        List<String> members = state.members();
-        List<String> voters = MetaVoters.of(state, members, machine.log().replicas(), settings.uniqueTag());
-        replicas.reconcileMetadata(
-                voters, members.stream().filter(n -> !voters.contains(n)).toList());
+        MetaVoters.Seats seats =
+                MetaVoters.of(state, machine.log().replicas(), settings.uniqueTag(), rpc::online, balancer.lost());
+        replicas.reconcileMetadata(seats.voters(), seats.learners());
         if (!proposing) {
             raiseClusterVersion();
         }
         if (!proposing) {
             addDefaultGroup();
         }
-        if (!proposing) {
+        if (!proposing && !balancer.available()) {
             retargetGroup();
         }
         if (!proposing) {
-            propose(relocations.next());
+            propose(balancer.nextRelocation());
         }
+        balancer.step();
         transfers.balance();
-    }
-
-    /** Why streams wait for a node, as last logged. */
-    public List<String> waiting() {
-        return relocations.waiting();
     }
 
     /** Records the lowest version of all nodes, once each is linked. Older nodes cannot read this record. */
@@ -152,6 +148,7 @@ public final class Controller {
         };
     }
 
+    /** Carries out drains and removals while older nodes keep the balancer from running. */
     private void retargetGroup() {
         MetaState state = machine.state();
         for (GroupEntry group : state.groups().values()) {

@@ -9,6 +9,8 @@ import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
 import io.penstock.storage.StorageException;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,10 +43,20 @@ public final class GroupOpener {
     /** Groups this node ever had a replica of: it does not found them a second time. */
     private final Set<String> everHosted;
 
+    /** Groups that were on the disk at the start and have not been opened since. */
+    private final Set<String> unopened;
+
     private final Map<String, Loss> losses = new TreeMap<>();
 
     public GroupOpener(
-            String self, String incarnation, MetaMachine machine, MetaStore store, LocalGroups groups, PeerRpc rpc) {
+            String self,
+            String incarnation,
+            MetaMachine machine,
+            MetaStore store,
+            LocalGroups groups,
+            PeerRpc rpc,
+            Collection<String> stored) {
+        this.unopened = new HashSet<>(stored);
         this.self = self;
         this.incarnation = incarnation;
         this.machine = machine;
@@ -72,7 +84,9 @@ public final class GroupOpener {
         NodeEntry node = machine.state().node(self);
         boolean known =
                 node != null && node.incarnation().equals(incarnation) && node.state() != NodeEntry.State.REMOVED;
-        if (!known || !group.target().contains(self)) {
+        // A replica that is moving away votes until its group removes it, and only an open replica is deleted.
+        boolean stored = known && unopened.remove(group.name());
+        if (!stored && (!known || !group.target().contains(self))) {
             return CompletableFuture.completedFuture(null);
         }
         boolean founds = group.founders().contains(self)
@@ -103,6 +117,7 @@ public final class GroupOpener {
         if (machine.leader().isEmpty()) {
             return;
         }
+        losses.keySet().removeIf(group -> groups.get(group) == null);
         for (String group : List.copyOf(losses.keySet())) {
             losses.put(group, Loss.REPORTED);
             rpc.tell(machine.leader(), new PeerRequest.Lost(group));

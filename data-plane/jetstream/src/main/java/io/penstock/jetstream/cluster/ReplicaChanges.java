@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -100,7 +101,8 @@ public final class ReplicaChanges {
         if (changing.contains(group.name()) || voters.isEmpty()) {
             return;
         }
-        switch (ReplicaReconciler.next(voters, learners, rejoining, group.log().replicas(), self)) {
+        Predicate<String> removed = node -> !machine.state().members().contains(node);
+        switch (ReplicaReconciler.next(voters, learners, rejoining, group.log().replicas(), self, removed)) {
             case ReplicaReconciler.Step.None _ -> {}
             case ReplicaReconciler.Step.Add(String node) -> addLearner(group, node);
             case ReplicaReconciler.Step.Promote(String node) ->

@@ -3,6 +3,7 @@ package io.penstock.jetstream.node;
 import io.penstock.jetstream.api.catalog.ChangeQueue;
 import io.penstock.jetstream.api.cluster.AccountInfo;
 import io.penstock.jetstream.api.cluster.Adoption;
+import io.penstock.jetstream.api.cluster.BalancerApi;
 import io.penstock.jetstream.api.cluster.ClusterCatalog;
 import io.penstock.jetstream.api.cluster.ClusterChanges;
 import io.penstock.jetstream.api.cluster.LeaderRouting;
@@ -31,7 +32,13 @@ record ClusterApiWiring(ClusterCatalog catalog, SystemApi system, Adoption adopt
                 new ClusterChanges(hosts, machine, parts.placer(), lists, queue));
         return new ClusterApiWiring(
                 catalog,
-                new SystemApi(hosts.control(), machine, parts.placer(), settings, parts.membership()),
+                new SystemApi(
+                        hosts.control(),
+                        machine,
+                        parts.placer(),
+                        settings,
+                        parts.membership(),
+                        new BalancerApi(settings.cluster(), machine, parts.balancer())),
                 new Adoption(hosts, machine, queue, rpc));
     }
 }

@@ -16,6 +16,7 @@ import io.penstock.jetstream.cluster.LeaderTransfers;
 import io.penstock.jetstream.cluster.LeadershipHandOver;
 import io.penstock.jetstream.cluster.ReplicaChanges;
 import io.penstock.jetstream.cluster.hosting.GroupHosting;
+import io.penstock.jetstream.cluster.hosting.LoadMeter;
 import io.penstock.jetstream.cluster.hosting.LocalGroups;
 import io.penstock.jetstream.cluster.membership.ClusterFormation;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
@@ -26,6 +27,7 @@ import io.penstock.jetstream.cluster.meta.GroupEntry;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.meta.MetaStore;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
+import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
 import io.penstock.jetstream.host.ClusterMember;
 import io.penstock.jetstream.host.GroupHost;
@@ -112,12 +114,15 @@ public final class ClusterNode implements ClusterMember {
         this.api = ClusterApiWiring.of(hosts, settings, parts);
         this.formation = new ClusterFormation(settings, store, rpc, loop, incarnation, found -> openMetadata());
         this.joiner = new Joiner(settings, incarnation, machine, rpc, parts.membership());
-        this.opener = new GroupOpener(self, incarnation, machine, store, parts.groups(), rpc);
+        this.opener = new GroupOpener(self, incarnation, machine, store, parts.groups(), rpc, raft.stored());
         this.replicas = new ReplicaChanges(self, machine, parts.groups(), parts.membership(), rpc, loop);
         LeaderTransfers transfers =
                 new LeaderTransfers(machine, parts.statuses(), parts.groups(), rpc, loop, settings.balanceNanos());
-        this.controller = new Controller(settings, machine, formation, rpc, parts.placer(), replicas, transfers);
+        this.controller = new Controller(
+                settings, machine, formation, rpc, parts.placer(), replicas, transfers, parts.balancer());
         controller.serve();
+        LoadMeter load = new LoadMeter(hosts, machine, () -> DiskRoom.usable(disk, directory));
+        rpc.onRequest(PeerRequest.Load.class, (peer, request, reply) -> load.measure(reply));
         new JoinHandler(self, machine, formation, rpc, parts.statuses()).serve();
 
         control.join(parts.assignments().view(control));
@@ -255,6 +260,7 @@ public final class ClusterNode implements ClusterMember {
         @Override
         public void group(GroupEntry before, GroupEntry group) {
             opener.changed(group);
+            parts.balancer().groupChanged(before, group);
         }
 
         @Override
@@ -262,6 +268,7 @@ public final class ClusterNode implements ClusterMember {
             parts.accounts().require(stream.account());
             parts.memory().update(stream.account());
             parts.assignments().assigned(stream);
+            parts.balancer().streamChanged(stream);
             streams.changed(stream.account(), stream.stream());
         }
 
@@ -280,6 +287,7 @@ public final class ClusterNode implements ClusterMember {
         @Override
         public void role(Role role, String leader) {
             LOG.info("metadata: {}, led by {}", role, leader.isEmpty() ? "nobody" : leader);
+            parts.balancer().leaderChanged();
             if (role == Role.LEADER) {
                 api.system().leads(machine.log().replicas());
             }
@@ -298,7 +306,7 @@ public final class ClusterNode implements ClusterMember {
 
     /** Why streams wait for a node, as last logged, while this node leads the metadata. */
     public List<String> waiting() {
-        return controller.waiting();
+        return parts.balancer().waiting();
     }
 
     // --- any thread -----------------------------------------------------------------------------------------------

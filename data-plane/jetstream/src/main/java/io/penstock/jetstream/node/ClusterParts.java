@@ -4,6 +4,7 @@ import io.penstock.jetstream.cluster.AssignmentFeed;
 import io.penstock.jetstream.cluster.ClusterReports;
 import io.penstock.jetstream.cluster.MetadataMemory;
 import io.penstock.jetstream.cluster.Readiness;
+import io.penstock.jetstream.cluster.balance.BalancerRounds;
 import io.penstock.jetstream.cluster.hosting.ContentsMeter;
 import io.penstock.jetstream.cluster.hosting.GroupUsage;
 import io.penstock.jetstream.cluster.hosting.LocalGroups;
@@ -30,6 +31,7 @@ record ClusterParts(
         StatusExchange statuses,
         MembershipStatus membership,
         GroupPlacer placer,
+        BalancerRounds balancer,
         AssignmentFeed assignments,
         MetadataMemory memory,
         ClusterReports reports) {
@@ -51,6 +53,7 @@ record ClusterParts(
         PlacementCandidates nodes = new PlacementCandidates(machine, statuses, rpc, haAssets, settings);
         GroupPlacer placer = new GroupPlacer(machine, nodes, control.random());
         Readiness readiness = new Readiness(hosts, machine, groups, nodes, placer, settings);
+        BalancerRounds balancer = new BalancerRounds(settings, machine, rpc, placer, control.context());
         return new ClusterParts(
                 machine,
                 rpc,
@@ -61,8 +64,9 @@ record ClusterParts(
                 statuses,
                 membership,
                 placer,
+                balancer,
                 new AssignmentFeed(hosts, machine, rpc, membership, haAssets, settings.cluster()),
                 new MetadataMemory(hosts, machine),
-                new ClusterReports(machine, groups, meter, nodes, settings, membership, readiness));
+                new ClusterReports(machine, groups, meter, nodes, settings, membership, readiness, balancer));
     }
 }

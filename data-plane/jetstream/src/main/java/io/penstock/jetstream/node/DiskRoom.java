@@ -106,6 +106,16 @@ public final class DiskRoom implements DiskSpace {
         return behind;
     }
 
+    /** Bytes that can be written to a disk before publishes are refused. */
+    static long usable(Disk disk, Path directory) {
+        try {
+            long kept = Math.min(MAX_RESERVE, disk.totalSpace(directory) / RESERVE_PART);
+            return Math.max(0, disk.usableSpace(directory) - kept);
+        } catch (IOException e) {
+            return UNKNOWN;
+        }
+    }
+
     /** Free bytes when it looked last. */
     public long free() {
         return free;

@@ -76,6 +76,9 @@ public final class PlacementGroups implements GroupHosting {
         this.raft = raft;
         this.disk = disk;
         this.directory = directory;
+        if (disk.isDirectory(directory.resolve(DELETED))) {
+            background(() -> RemovedGroups.deleteAll(disk, directory.resolve(DELETED)));
+        }
         this.journalBytes = journalBytes;
         this.policy = policy;
         this.events = events;
@@ -154,6 +157,10 @@ public final class PlacementGroups implements GroupHosting {
                     target.resolve(group + "." + Long.toHexString(host.loop().now())));
             disk.forceDirectory(directory);
             disk.forceDirectory(target);
+            background(() -> {
+                open.checkpointer.close();
+                RemovedGroups.deleteAll(disk, target);
+            });
         } catch (IOException e) {
             throw new StorageException("cannot remove " + directory.resolve(group) + ": " + e.getMessage(), e);
         }

@@ -55,6 +55,7 @@ final class JetStreamReader extends BlockReader {
             case "domain" -> draft.domain = domain(value);
             case "unique_tag" ->
                 draft.uniqueTag = Values.lower(Values.text(value).trim());
+            case "replace_after" -> draft.replaceAfter = replaceAfter(key, value);
             case "loops" -> draft.loops = loops(value);
             case "max_buffered_size" -> draft.bufferedBytes = size(key, value, draft.bufferedBytes);
             case "max_buffered_msgs" -> draft.bufferedMessages = Values.small(key, value);
@@ -119,6 +120,16 @@ final class JetStreamReader extends BlockReader {
             default ->
                 throw new ConfigException(value.position(), "Unknown cipher type: \"" + Values.text(value) + "\"");
         };
+    }
+
+    /** A number is refused, because the file's syntax reads an unquoted {@code 15m} as 15 million. */
+    private Duration replaceAfter(String key, ConfigValue value) throws ConfigException {
+        Duration time = value instanceof ConfigValue.Text ? Values.duration(key, value, problems) : Duration.ZERO;
+        if (time.toSeconds() < 1) {
+            throw new ConfigException(
+                    value.position(), "replace_after must be a quoted duration of at least a second, such as \"15m\"");
+        }
+        return time;
     }
 
     private static int loops(ConfigValue value) throws ConfigException {
@@ -226,6 +237,7 @@ final class JetStreamReader extends BlockReader {
         boolean syncAlways = true;
         Duration syncInterval = JetStreamSettings.DEFAULT_SYNC_INTERVAL;
         String uniqueTag;
+        Duration replaceAfter = JetStreamSettings.DEFAULT_REPLACE_AFTER;
         int loops;
         int maxAckPending;
         int maxHaAssets;
@@ -266,6 +278,7 @@ final class JetStreamReader extends BlockReader {
                     syncAlways,
                     syncInterval,
                     uniqueTag,
+                    replaceAfter,
                     loops,
                     new JetStreamSettings.Limits(
                             maxAckPending, maxHaAssets, maxRequestBatch, duplicateWindow, defaultMaxConsumers),

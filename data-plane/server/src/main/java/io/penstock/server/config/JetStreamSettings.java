@@ -18,6 +18,7 @@ import java.time.Duration;
  * @param syncAlways whether a publish is acknowledged only when it is on disk; on unless {@code sync_interval} is set
  * @param syncInterval longest time data waits for the disk when not {@code syncAlways}
  * @param uniqueTag or null
+ * @param replaceAfter how long a node may be offline before its replicas are rebuilt elsewhere
  * @param loops threads that run streams and consumers; 0 takes their number from the cores
  * @param encryption of everything in the store
  */
@@ -30,6 +31,7 @@ public record JetStreamSettings(
         boolean syncAlways,
         Duration syncInterval,
         String uniqueTag,
+        Duration replaceAfter,
         int loops,
         Limits limits,
         Batches batches,
@@ -37,6 +39,7 @@ public record JetStreamSettings(
         CatchUp catchUp,
         Encryption encryption) {
     public static final int DEFAULT_MAX_CONSUMERS = 1_000;
+    public static final Duration DEFAULT_REPLACE_AFTER = Duration.ofMinutes(15);
     public static final Duration DEFAULT_SYNC_INTERVAL = Duration.ofMinutes(2);
 
     /**

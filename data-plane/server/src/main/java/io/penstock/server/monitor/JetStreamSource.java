@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.JetStreamStats;
 import io.penstock.jetstream.StorageFigures;
 import io.penstock.jetstream.account.MemoryLedger;
+import io.penstock.jetstream.cluster.balance.BalancerStatus;
 import io.penstock.server.metrics.LatencyHistograms;
 import java.util.List;
 
@@ -20,6 +21,9 @@ public interface JetStreamSource {
 
     /** Whether this node leads the cluster's metadata; true on a node alone. */
     boolean leadsMetadata();
+
+    /** The balancer's plan; null unless this node leads a cluster's metadata. */
+    BalancerStatus balancer();
 
     /** What stops JetStream from serving, or null. */
     String problem();

@@ -37,6 +37,7 @@ final class Metrics {
         JetStreamSource jetStream = source.jetStream();
         if (jetStream != null) {
             metrics.jetStream(jetStream);
+            BalancerMetrics.write(metrics.scrape, jetStream.balancer());
         }
         MeteringFigures metering = source.metering();
         if (metering != null) {

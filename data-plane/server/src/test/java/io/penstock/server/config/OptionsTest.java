@@ -94,6 +94,17 @@ class OptionsTest {
     }
 
     @Test
+    void replaceAfterIsAQuotedDuration() throws Exception {
+        assertThat(options("jetstream: enabled").jetStream().replaceAfter()).hasMinutes(15);
+        assertThat(options("jetstream { replace_after: \"1h30m\" }").jetStream().replaceAfter())
+                .hasMinutes(90);
+        for (String wrong : List.of("15m", "900", "\"0s\"", "\"-1m\"", "soon")) {
+            assertThatThrownBy(() -> options("jetstream { replace_after: " + wrong + " }"))
+                    .hasMessageContaining("replace_after");
+        }
+    }
+
+    @Test
     void acknowledgesFromDiskUnlessToldOtherwise() throws Exception {
         assertThat(options("jetstream: enabled").jetStream().syncAlways()).isTrue();
         assertThat(options("jetstream { sync_interval: always }").jetStream().syncAlways())

@@ -44,6 +44,7 @@ public final class SystemApi {
     private final GroupPlacer placing;
     private final ClusterSettings settings;
     private final MembershipStatus membership;
+    private final BalancerApi balancer;
     private final List<InternalSubscription> subscriptions = new ArrayList<>();
 
     /** The system account's client; null until it is there. */
@@ -57,7 +58,9 @@ public final class SystemApi {
             MetaMachine machine,
             GroupPlacer placing,
             ClusterSettings settings,
-            MembershipStatus membership) {
+            MembershipStatus membership,
+            BalancerApi balancer) {
+        this.balancer = balancer;
         this.membership = membership;
         this.host = host;
         this.machine = machine;
@@ -85,7 +88,33 @@ public final class SystemApi {
         host.loop().execute(() -> handle(call));
     }
 
+    private void handleBalancer(Call call) {
+        String type = "meta_balancer_response";
+        try {
+            BalancerApi.Body body = read(call, BalancerApi.Body.class);
+            if (!balancer.addressedHere(body)) {
+                return;
+            }
+            if (machine.leading()) {
+                String action = call.subject().substring(BalancerApi.PREFIX.length());
+                balancer.handle(action, body, status -> answer(call, status.put("type", TYPE + type)));
+            } else if (membership.leaderless()) {
+                later(call, type);
+            }
+        } catch (JsException e) {
+            error(call, type, e.error());
+        } catch (InvalidJsonException e) {
+            if (machine.leading()) {
+                error(call, type, JsError.INVALID_JSON.of(e.getMessage()));
+            }
+        }
+    }
+
     private void handle(Call call) {
+        if (call.subject().startsWith(BalancerApi.PREFIX)) {
+            handleBalancer(call);
+            return;
+        }
         String[] tokens = call.subject().split("\\.", -1);
         String action = tokens.length > 3 ? tokens[2] + "." + tokens[3] : "";
         String type = switch (action) {

@@ -17,6 +17,7 @@ import java.util.function.IntSupplier;
  * @param accounts hears of accounts that are in use on other nodes: this one must serve them too. Any thread
  * @param balanceNanos how long a leader that does not rank first is left in place; default 60 s
  * @param maxGroupsLed most default groups that are made for one node to lead, however many loops it has
+ * @param replaceNanos how long a node may be offline before its replicas are rebuilt elsewhere
  */
 public record ClusterSettings(
         String name,
@@ -27,7 +28,8 @@ public record ClusterSettings(
         IntSupplier expectedNodes,
         Consumer<String> accounts,
         long balanceNanos,
-        int maxGroupsLed) {
+        int maxGroupsLed,
+        long replaceNanos) {
     /** Every group costs heartbeats, even without streams. */
     public static final int MAX_GROUPS_LED = 16;
 
@@ -36,19 +38,6 @@ public record ClusterSettings(
 
     public ClusterSettings {
         tags = tags.stream().map(t -> t.toLowerCase(Locale.ROOT)).toList();
-    }
-
-    /** With {@link #MAX_GROUPS_LED}. */
-    public ClusterSettings(
-            String name,
-            String cluster,
-            List<String> tags,
-            String uniqueTag,
-            IntSupplier haAssetLimit,
-            IntSupplier expectedNodes,
-            Consumer<String> accounts,
-            long balanceNanos) {
-        this(name, cluster, tags, uniqueTag, haAssetLimit, expectedNodes, accounts, balanceNanos, MAX_GROUPS_LED);
     }
 
     /** The limit in force now. */

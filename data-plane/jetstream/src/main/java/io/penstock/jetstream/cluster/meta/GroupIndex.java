@@ -9,10 +9,11 @@ import org.pcollections.TreePMap;
 
 /** The streams of a group and those that move to it, with running totals for placement. Immutable. */
 public final class GroupIndex {
-    static final GroupIndex NONE =
-            new GroupIndex(TreePMap.empty(), Reservation.NONE, Reservation.NONE, TreePMap.empty(), TreePMap.empty());
+    static final GroupIndex NONE = new GroupIndex(
+            TreePMap.empty(), TreePMap.empty(), Reservation.NONE, Reservation.NONE, TreePMap.empty(), TreePMap.empty());
 
     private final TreePMap<Long, StreamAssignment> byGeneration;
+    private final TreePMap<Long, StreamAssignment> leaving;
     private final Reservation memory;
     private final Reservation files;
     /** Number of streams by account. */
@@ -22,11 +23,13 @@ public final class GroupIndex {
 
     private GroupIndex(
             TreePMap<Long, StreamAssignment> byGeneration,
+            TreePMap<Long, StreamAssignment> leaving,
             Reservation memory,
             Reservation files,
             TreePMap<String, Integer> accounts,
             TreePMap<String, Integer> tags) {
         this.byGeneration = byGeneration;
+        this.leaving = leaving;
         this.memory = memory;
         this.files = files;
         this.accounts = accounts;
@@ -51,8 +54,10 @@ public final class GroupIndex {
         for (String tag : placement == null ? List.<String>of() : placement.tags()) {
             nextTags = count(nextTags, tag, sign);
         }
+        boolean leaves = sign > 0 && stream.move() != null && assignment.group().equals(group);
         return new GroupIndex(
                 streams,
+                leaves ? leaving.plus(assignment.generation(), assignment) : leaving.minus(assignment.generation()),
                 inMemory ? memory.plus(config, sign) : memory,
                 inMemory ? files : files.plus(config, sign),
                 count(accounts, assignment.account(), sign),
@@ -67,6 +72,11 @@ public final class GroupIndex {
     /** The streams, oldest first. */
     public Collection<StreamAssignment> all() {
         return byGeneration.values();
+    }
+
+    /** The streams that are moving to another group. */
+    public Collection<StreamAssignment> leaving() {
+        return leaving.values();
     }
 
     public int size() {

@@ -52,6 +52,10 @@ final class MetaApplier {
         return switch (record) {
             case MetaRecord.Founded r -> found(r);
             case MetaRecord.ClusterVersion r -> raiseVersion(r);
+            case MetaRecord.BalancerPaused r -> {
+                update(before -> before.withBalancerPaused(r.paused()));
+                yield true;
+            }
             case MetaRecord.NodeJoined r -> join(index, r, listener);
             case MetaRecord.NodeChanged r -> change(r, listener);
             case MetaRecord.GroupSet r -> set(index, r, listener);

@@ -15,6 +15,9 @@ public sealed interface MetaRecord {
     /** Every node has been seen with this version of the peer protocol or a later one. */
     record ClusterVersion(int version) implements MetaRecord {}
 
+    /** An operator pauses or resumes the balancer. Needs cluster version 4. */
+    record BalancerPaused(boolean paused) implements MetaRecord {}
+
     /** A node joins, again with another incarnation, or tells of new tags. */
     record NodeJoined(String name, String incarnation, List<String> tags) implements MetaRecord {}
 
@@ -81,6 +84,7 @@ public sealed interface MetaRecord {
         switch (record) {
             case Founded r -> out.u8(1).varint(r.origin());
             case ClusterVersion r -> out.u8(12).varint(r.version());
+            case BalancerPaused r -> out.u8(13).bool(r.paused());
             case NodeJoined r -> texts(out.u8(2).text(r.name()).text(r.incarnation()), r.tags());
             case NodeChanged r -> out.u8(3).text(r.name()).text(r.state().name());
             case GroupSet r -> texts(texts(out.u8(4).text(r.name()).varint(r.replicas()), r.target()), r.ranked());
@@ -122,6 +126,7 @@ public sealed interface MetaRecord {
             case 11 ->
                 new StreamChanged(in.text(), in.text(), in.varint(), in.text(), in.block(), in.varint(), request(in));
             case 12 -> new ClusterVersion((int) in.varint());
+            case 13 -> new BalancerPaused(in.bool());
             default ->
                 throw new IllegalStateException("metadata record of unknown type " + type
                         + ": it was written by a newer version; run the newest version on all nodes");

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.cluster.meta;
 
+import io.penstock.consensus.link.VersionRange;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -14,12 +15,17 @@ final class MetaSnapshots {
     /** Adds the cluster version. Until one is recorded, a node that cannot read this format may need the snapshot. */
     private static final int FORMAT_WITH_VERSION = 3;
 
+    /** Adds whether the balancer is paused. Written from cluster version 4 on. */
+    private static final int FORMAT_WITH_BALANCER = 4;
+
     private MetaSnapshots() {}
 
     static byte[] encode(MetaState state) {
         ByteWriter out = new ByteWriter(4096);
         if (state.clusterVersion() == 0) {
             out.u8(FORMAT);
+        } else if (state.clusterVersion() >= VersionRange.BALANCING) {
+            out.u8(FORMAT_WITH_BALANCER).varint(state.clusterVersion()).bool(state.balancerPaused());
         } else {
             out.u8(FORMAT_WITH_VERSION).varint(state.clusterVersion());
         }
@@ -54,11 +60,14 @@ final class MetaSnapshots {
     static MetaState decode(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
         int format = in.u8();
-        if (format < 1 || format > FORMAT_WITH_VERSION) {
+        if (format < 1 || format > FORMAT_WITH_BALANCER) {
             throw new IllegalStateException("metadata of unknown format " + format);
         }
-        int version = format == FORMAT_WITH_VERSION ? (int) in.varint() : 0;
-        MetaState state = MetaState.EMPTY.withClusterVersion(version).withOrigin(in.varint());
+        int version = format >= FORMAT_WITH_VERSION ? (int) in.varint() : 0;
+        MetaState state = MetaState.EMPTY
+                .withClusterVersion(version)
+                .withBalancerPaused(format >= FORMAT_WITH_BALANCER && in.bool())
+                .withOrigin(in.varint());
         for (int i = in.length(); i > 0; i--) {
             state = state.with(new NodeEntry(
                     in.text(), in.text(), MetaRecord.texts(in), NodeEntry.State.valueOf(in.text()), in.varint()));

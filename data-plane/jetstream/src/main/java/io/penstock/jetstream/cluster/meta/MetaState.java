@@ -13,7 +13,7 @@ import org.pcollections.TreePMap;
  */
 public final class MetaState {
     static final MetaState EMPTY =
-            new MetaState(0, 0, TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
+            new MetaState(0, 0, false, TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
 
     /**
      * A stream's move to another group.
@@ -25,6 +25,7 @@ public final class MetaState {
 
     private final long origin;
     private final int clusterVersion;
+    private final boolean balancerPaused;
     private final TreePMap<String, NodeEntry> nodes;
     private final TreePMap<String, GroupEntry> groups;
     private final TreePMap<String, AccountIndex> byAccount;
@@ -33,12 +34,14 @@ public final class MetaState {
     private MetaState(
             long origin,
             int clusterVersion,
+            boolean balancerPaused,
             TreePMap<String, NodeEntry> nodes,
             TreePMap<String, GroupEntry> groups,
             TreePMap<String, AccountIndex> byAccount,
             TreePMap<String, GroupIndex> byGroup) {
         this.origin = origin;
         this.clusterVersion = clusterVersion;
+        this.balancerPaused = balancerPaused;
         this.nodes = nodes;
         this.groups = groups;
         this.byAccount = byAccount;
@@ -48,19 +51,25 @@ public final class MetaState {
     // --- changes --------------------------------------------------------------------------------------------------
 
     MetaState withOrigin(long founded) {
-        return new MetaState(founded, clusterVersion, nodes, groups, byAccount, byGroup);
+        return new MetaState(founded, clusterVersion, balancerPaused, nodes, groups, byAccount, byGroup);
     }
 
     MetaState withClusterVersion(int version) {
-        return new MetaState(origin, version, nodes, groups, byAccount, byGroup);
+        return new MetaState(origin, version, balancerPaused, nodes, groups, byAccount, byGroup);
+    }
+
+    MetaState withBalancerPaused(boolean paused) {
+        return new MetaState(origin, clusterVersion, paused, nodes, groups, byAccount, byGroup);
     }
 
     MetaState with(NodeEntry node) {
-        return new MetaState(origin, clusterVersion, nodes.plus(node.name(), node), groups, byAccount, byGroup);
+        return new MetaState(
+                origin, clusterVersion, balancerPaused, nodes.plus(node.name(), node), groups, byAccount, byGroup);
     }
 
     MetaState with(GroupEntry group) {
-        return new MetaState(origin, clusterVersion, nodes, groups.plus(group.name(), group), byAccount, byGroup);
+        return new MetaState(
+                origin, clusterVersion, balancerPaused, nodes, groups.plus(group.name(), group), byAccount, byGroup);
     }
 
     /** Adds a stream, or replaces the one of its name. */
@@ -73,7 +82,13 @@ public final class MetaState {
         }
         AccountIndex inAccount = rest.accountStreams(assignment.account()).plus(stream);
         return new MetaState(
-                origin, clusterVersion, nodes, groups, rest.byAccount.plus(assignment.account(), inAccount), inGroups);
+                origin,
+                clusterVersion,
+                balancerPaused,
+                nodes,
+                groups,
+                rest.byAccount.plus(assignment.account(), inAccount),
+                inGroups);
     }
 
     MetaState without(String account, String name) {
@@ -89,6 +104,7 @@ public final class MetaState {
         return new MetaState(
                 origin,
                 clusterVersion,
+                balancerPaused,
                 nodes,
                 groups,
                 left.size() == 0 ? byAccount.minus(account) : byAccount.plus(account, left),
@@ -105,6 +121,10 @@ public final class MetaState {
     /** The version of the peer protocol that every node has reached; 0 until one is recorded. */
     public int clusterVersion() {
         return clusterVersion;
+    }
+
+    public boolean balancerPaused() {
+        return balancerPaused;
     }
 
     public Map<String, NodeEntry> nodes() {

@@ -30,6 +30,8 @@ public final class GroupPlacer {
     private final MetaMachine machine;
     private final PlacementCandidates nodes;
     private final Random random;
+    private Set<String> fullNodes = Set.of();
+    private Set<Long> balancing = Set.of();
 
     /** Where a stream goes; {@code made} is a group that must be set first, or null. */
     public record Found(String group, MetaRecord.GroupSet made) {
@@ -54,6 +56,17 @@ public final class GroupPlacer {
         this.machine = machine;
         this.nodes = nodes;
         this.random = random;
+    }
+
+    /**
+     * Takes the balancer's latest findings.
+     *
+     * @param full nodes that get a stream only if it can go nowhere else
+     * @param moving generations of the streams that the balancer is moving; a client's update overrides such a move
+     */
+    public void advise(Set<String> full, Set<Long> moving) {
+        fullNodes = full;
+        balancing = moving;
     }
 
     /**
@@ -92,11 +105,16 @@ public final class GroupPlacer {
         return nodes.wanted(config.numReplicas(), cluster, tags(config), config.maxBytes(), List.of());
     }
 
-    static List<String> tags(StreamConfig config) {
+    public static List<String> tags(StreamConfig config) {
         return config.placement() == null ? List.of() : config.placement().tags();
     }
 
-    private Found find(StreamConfig config, List<Placement.Candidate> candidates, Placement.Wanted wanted) {
+    private Found find(StreamConfig config, List<Placement.Candidate> all, Placement.Wanted wanted) {
+        List<Placement.Candidate> roomy = all.stream()
+                .filter(node -> node.online() && !fullNodes.contains(node.name()))
+                .toList();
+        List<Placement.Candidate> candidates =
+                !fullNodes.isEmpty() && Placement.choose(roomy, wanted).found() ? roomy : all;
         Placement.Choice choice = Placement.choose(candidates, wanted);
         if (!choice.found()) {
             if (candidates.stream().anyMatch(node -> wanted.maxBytes() > node.free())) {
@@ -167,7 +185,9 @@ public final class GroupPlacer {
         StreamConfig before = machine.state().desired(stream);
         boolean scales = config.numReplicas() != before.numReplicas();
         boolean moves = !Objects.equals(config.placement(), before.placement());
-        if (!stream.target().isEmpty()) {
+        boolean overrides =
+                (scales || moves) && balancing.contains(stream.generation()) && before.equals(stream.config());
+        if (!stream.target().isEmpty() && !overrides) {
             if (!scales && !moves) {
                 checkRoom(stream.target(), before, config);
                 return new Found(stream.target(), null);
@@ -250,6 +270,15 @@ public final class GroupPlacer {
 
     /** The next group every cluster should have: one for each loop of each node to lead; null when all are there. */
     public MetaRecord.GroupSet missingDefault() {
+        // The balancer changes preferred leaders, so only the cluster's total says whether a group is missing.
+        long present = machine.state().groups().values().stream()
+                .filter(g -> g.replicas() == DEFAULT_REPLICAS)
+                .count();
+        int wanted =
+                machine.state().members().stream().mapToInt(nodes::groupsToLead).sum();
+        if (present >= wanted) {
+            return null;
+        }
         List<Placement.Candidate> candidates =
                 nodes.candidates(false).stream().map(this::byGroups).toList();
         if (candidates.size() < DEFAULT_REPLICAS) {

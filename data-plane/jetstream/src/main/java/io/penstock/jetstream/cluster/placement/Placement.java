@@ -125,7 +125,7 @@ public final class Placement {
     private Placement() {}
 
     /** The value of the tag that must differ, or empty. */
-    static String zone(List<String> tags, String uniqueTag) {
+    public static String zone(List<String> tags, String uniqueTag) {
         if (uniqueTag.isEmpty()) {
             return "";
         }
@@ -135,6 +135,12 @@ public final class Placement {
                 .filter(t -> t.startsWith(prefix))
                 .findFirst()
                 .orElse("");
+    }
+
+    /** Whether a node with these tags may hold a stream that asks for {@code wanted}. */
+    public static boolean matches(List<String> tags, List<String> wanted) {
+        return !has(tags, NO_JETSTREAM)
+                && wanted.stream().allMatch(tag -> tag.startsWith("!") ? !has(tags, tag.substring(1)) : has(tags, tag));
     }
 
     /** The nodes that would do, apart from their zones. */
@@ -223,7 +229,11 @@ public final class Placement {
     }
 
     private static boolean has(Candidate node, String tag) {
-        return node.tags().stream().anyMatch(t -> t.equalsIgnoreCase(tag));
+        return has(node.tags(), tag);
+    }
+
+    private static boolean has(List<String> tags, String tag) {
+        return tags.stream().anyMatch(tag::equalsIgnoreCase);
     }
 
     private static Comparator<Candidate> order(Wanted wanted) {

@@ -17,7 +17,9 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +37,9 @@ public final class Relocations {
 
     /** Streams that one call looks at; the next call goes on behind them. */
     private static final int STREAMS_A_CALL = 1000;
+
+    /** Streams that leave one group at a time. */
+    private static final int MAX_LEAVING = 2;
 
     /** What the place of a stream depends on: thousands of streams have a few of these. */
     private record Needs(
@@ -54,10 +59,18 @@ public final class Relocations {
         this.placing = placing;
     }
 
-    /** The records that send the next stream on its way, empty for none. To be asked once no group can take another node. */
-    public List<MetaRecord> next() {
-        Map<String, String> troubles = troubles();
+    /**
+     * The records that send the next stream on its way, empty for none.
+     *
+     * @param stuck selects the groups that no other node can take whole
+     * @param lost nodes that have been offline for too long
+     */
+    public List<MetaRecord> next(Predicate<String> stuck, Set<String> lost) {
+        Map<String, String> troubles = troubles(lost);
+        troubles.keySet().removeIf(stuck.negate());
         waiting.keySet().retainAll(troubles.keySet());
+        troubles.keySet()
+                .removeIf(group -> machine.state().groupStreams(group).leaving().size() >= MAX_LEAVING);
         Search resumed = unfinished != null && troubles.containsKey(unfinished.group) ? unfinished : null;
         unfinished = null;
         int budget = STREAMS_A_CALL;
@@ -86,8 +99,19 @@ public final class Relocations {
         return List.copyOf(waiting.values());
     }
 
+    /** Why streams with one replica cannot leave, by draining node. */
+    public Map<String, String> waitingNodes() {
+        Map<String, String> byNode = new TreeMap<>();
+        waiting.forEach((group, why) -> {
+            if (SoloNames.node(group) != null) {
+                byNode.put(SoloNames.node(group), why);
+            }
+        });
+        return byNode;
+    }
+
     /** What is wrong, by group. */
-    private Map<String, String> troubles() {
+    private Map<String, String> troubles(Set<String> lost) {
         MetaState state = machine.state();
         Map<String, String> troubles = new TreeMap<>();
         for (NodeEntry node : state.nodes().values()) {
@@ -102,6 +126,10 @@ public final class Relocations {
             }
         }
         for (GroupEntry group : state.groups().values()) {
+            if (!Collections.disjoint(lost, group.target())
+                    && !state.groupStreams(group.name()).tags().isEmpty()) {
+                troubles.put(group.name(), "group %s has a replica on a lost node".formatted(group.name()));
+            }
             if (group.target().size() < group.replicas()) {
                 troubles.put(
                         group.name(),

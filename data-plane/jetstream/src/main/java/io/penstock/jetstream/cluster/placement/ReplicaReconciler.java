@@ -2,6 +2,7 @@ package io.penstock.jetstream.cluster.placement;
 
 import io.penstock.consensus.Replica;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * Leads a group from the replicas it has to those it should have, one step at a time: a new replica learns first, votes
@@ -40,9 +41,15 @@ public final class ReplicaReconciler {
      * @param rejoining those among them that lost their disk since the group last took them up
      * @param replicas what the leader, this node, sees
      * @param self this node
+     * @param removed selects the nodes that were removed from the cluster
      */
     public static Step next(
-            List<String> voters, List<String> learners, List<String> rejoining, List<Replica> replicas, String self) {
+            List<String> voters,
+            List<String> learners,
+            List<String> rejoining,
+            List<Replica> replicas,
+            String self,
+            Predicate<String> removed) {
         for (String node : rejoining) {
             if (!node.equals(self)) {
                 return find(replicas, node) == null ? new Step.Clear(node) : new Step.Remove(node);
@@ -53,7 +60,7 @@ public final class ReplicaReconciler {
             step = promotion(voters, replicas);
         }
         if (step == null) {
-            step = departure(voters, learners, replicas, self);
+            step = departure(voters, learners, replicas, self, removed);
         }
         return step == null ? NONE : step;
     }
@@ -79,7 +86,12 @@ public final class ReplicaReconciler {
         return null;
     }
 
-    private static Step departure(List<String> voters, List<String> learners, List<Replica> replicas, String self) {
+    private static Step departure(
+            List<String> voters,
+            List<String> learners,
+            List<Replica> replicas,
+            String self,
+            Predicate<String> removed) {
         List<Replica> leaving = replicas.stream()
                 .filter(r -> !voters.contains(r.node()) && !learners.contains(r.node()))
                 .toList();
@@ -99,12 +111,10 @@ public final class ReplicaReconciler {
         if (ready * 2 <= voters.size()) {
             return null;
         }
-        // A replica that works stays until those that are to replace it vote; one that is gone is not waited for.
-        boolean replaced = voters.stream()
-                .map(node -> find(replicas, node))
-                .allMatch(r -> r != null && (r.voter() || r.offline()));
+        // A voter stays until its successor votes. That holds for an offline voter too, which may only be restarting.
+        boolean replaced = voters.stream().map(node -> find(replicas, node)).allMatch(r -> r != null && r.voter());
         for (Replica replica : leaving) {
-            if (!replica.node().equals(self) && (replaced || replica.offline())) {
+            if (!replica.node().equals(self) && (replaced || (replica.offline() && removed.test(replica.node())))) {
                 return new Step.Remove(replica.node());
             }
         }

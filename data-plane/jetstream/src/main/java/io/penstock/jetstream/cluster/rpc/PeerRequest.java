@@ -87,6 +87,9 @@ public sealed interface PeerRequest<R> {
     /** Asks for a fresh status, which covers all accounts. */
     record Status() implements PeerRequest<NodeStatus> {}
 
+    /** The balancer asks for a node's load. */
+    record Load() implements PeerRequest<NodeLoad> {}
+
     /** Asks what one account uses in the groups that the receiver leads. */
     record AccountUsage(String account) implements PeerRequest<AccountUsageReply> {}
 

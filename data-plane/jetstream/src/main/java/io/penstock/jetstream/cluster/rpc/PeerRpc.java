@@ -253,6 +253,8 @@ public final class PeerRpc {
             case NodeStatus status -> status.entries() > LARGE_ENTRIES;
             case PeerRequest.QuotaCountReply count ->
                 count.led().size() + count.followed().size() > LARGE_ENTRIES;
+            case NodeLoad load ->
+                load.groups().stream().mapToInt(group -> group.streams().size()).sum() > LARGE_ENTRIES;
             case ObjectNode infos -> infos.size() > LARGE_INFOS;
             default -> false;
         };

@@ -22,6 +22,7 @@ enum Verb {
     STREAM_INFOS("infos", 1, PeerRequest.StreamInfos.class, ObjectNode.class),
     STATUS_REPORT("status", 1, NodeStatus.class, PeerRequest.Empty.class),
     STATUS("status?", 1, PeerRequest.Status.class, NodeStatus.class),
+    LOAD("load?", 4, PeerRequest.Load.class, NodeLoad.class),
     QUOTA_COUNT("quota", 1, PeerRequest.QuotaCount.class, PeerRequest.QuotaCountReply.class),
     ACCOUNT_USAGE("usage?", 2, PeerRequest.AccountUsage.class, PeerRequest.AccountUsageReply.class);
 

@@ -18,7 +18,7 @@ class ReplicaReconcilerTest {
     }
 
     private static Step next(List<String> target, List<Replica> replicas) {
-        return ReplicaReconciler.next(target, List.of(), List.of(), replicas, "a");
+        return ReplicaReconciler.next(target, List.of(), List.of(), replicas, "a", node -> false);
     }
 
     private static final List<Replica> WHOLE = List.of(
@@ -40,6 +40,19 @@ class ReplicaReconcilerTest {
     }
 
     @Test
+    void keepsAVoterUntilItsSuccessorVotesThoughEitherIsOffline() {
+        List<String> target = List.of("a", "b", "d");
+        List<Replica> replicas = new ArrayList<>(WHOLE);
+        replicas.add(replica("d", false, false, false, true));
+        assertThat(next(target, replicas)).isInstanceOf(Step.None.class);
+        replicas.set(2, replica("c", true, false, false, true));
+        replicas.set(3, replica("d", false, false, false, false));
+        assertThat(next(target, replicas)).isInstanceOf(Step.None.class);
+        assertThat(ReplicaReconciler.next(target, List.of(), List.of(), replicas, "a", "c"::equals))
+                .isEqualTo(new Step.Remove("c"));
+    }
+
+    @Test
     void handsOverBeforeTheLeaderLeaves() {
         assertThat(next(List.of("b", "c"), WHOLE)).isEqualTo(new Step.HandOver("b"));
     }
@@ -57,11 +70,11 @@ class ReplicaReconcilerTest {
     @Test
     void removesWhoLostItsDiskBeforeTakingItUpAgain() {
         List<String> target = List.of("a", "b", "c");
-        assertThat(ReplicaReconciler.next(target, List.of(), List.of("c"), WHOLE, "a"))
+        assertThat(ReplicaReconciler.next(target, List.of(), List.of("c"), WHOLE, "a", node -> false))
                 .isEqualTo(new Step.Remove("c"));
-        assertThat(ReplicaReconciler.next(target, List.of(), List.of("c"), WHOLE.subList(0, 2), "a"))
+        assertThat(ReplicaReconciler.next(target, List.of(), List.of("c"), WHOLE.subList(0, 2), "a", node -> false))
                 .isEqualTo(new Step.Clear("c"));
-        assertThat(ReplicaReconciler.next(target, List.of(), List.of(), WHOLE.subList(0, 2), "a"))
+        assertThat(ReplicaReconciler.next(target, List.of(), List.of(), WHOLE.subList(0, 2), "a", node -> false))
                 .isEqualTo(new Step.Add("c"));
     }
 
@@ -85,7 +98,7 @@ class ReplicaReconcilerTest {
                     replicas.add(replica(entry.getKey(), entry.getValue(), leads, true, false));
                 }
                 Step step = ReplicaReconciler.next(
-                        target.stream().sorted().toList(), List.of(), List.of(), replicas, leader);
+                        target.stream().sorted().toList(), List.of(), List.of(), replicas, leader, node -> false);
                 switch (step) {
                     case Step.Add add -> voters.put(add.node(), false);
                     case Step.Promote promote -> voters.put(promote.node(), true);

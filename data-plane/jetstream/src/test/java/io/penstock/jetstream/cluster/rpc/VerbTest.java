@@ -85,6 +85,7 @@ class VerbTest {
         request(new PeerRequest.StreamInfos("A", List.of("S")), "{'ask':'infos','account':'A','streams':['S']}");
         request(status(0), "{'ask':'status'," + STATUS_FIELDS + "}");
         request(status(4, "A"), "{'ask':'status'," + STATUS_FIELDS + ",'loops':4,'memory_bound':['A']}");
+        request(new PeerRequest.Load(), "{'ask':'load?'}");
         request(new PeerRequest.Status(), "{'ask':'status?'}");
         request(
                 new PeerRequest.QuotaCount("A", QuotaKey.Resource.STORAGE, 3, true),
@@ -113,6 +114,16 @@ class VerbTest {
         ObjectNode infos = JetStreamJson.object();
         infos.putObject("S").put("created", "then");
         reply(new PeerRequest.StreamInfos("A", List.of("S")), infos, "{'S':{'created':'then'}}");
+        NodeLoad.Size size = new NodeLoad.Size(1, 2, 3, 4);
+        NodeLoad.GroupLoad group = new NodeLoad.GroupLoad(
+                "G", 0, size, 0.5, List.of("n1"), List.of(), List.of(new NodeLoad.StreamLoad("A", "S", size, 0.25)));
+        String sizeJson = "'size':{'bytes':1,'committed':2,'streams':3,'ha_assets':4}";
+        reply(
+                new PeerRequest.Load(),
+                new NodeLoad(5, 6, List.of(0.5), List.of(group)),
+                "{'capacity':5,'max_file':6,'loops':[0.5],'groups':[{'name':'G','loop':0," + sizeJson
+                        + ",'busy':0.5,'voters':['n1'],'current':[],'streams':[{'account':'A','name':'S'," + sizeJson
+                        + ",'busy':0.25}]}]}");
         reply(new PeerRequest.Status(), status(0), "{" + STATUS_FIELDS + "}");
         reply(
                 new PeerRequest.QuotaCount("A", QuotaKey.Resource.MEMORY, 0, false),

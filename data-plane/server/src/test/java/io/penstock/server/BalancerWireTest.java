@@ -1,0 +1,190 @@
+package io.penstock.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nats.client.Connection;
+import io.nats.client.JetStream;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.JetStreamOptions;
+import io.nats.client.Message;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import io.nats.client.PublishOptions;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Real processes under writes: three nodes grow to six and rest, then one is lost for good. No operator acts. */
+@Tag("wire")
+class BalancerWireTest {
+    private static final int REPLICATED = 12;
+    private static final int SINGLE = 24;
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    @TempDir
+    private Path directory;
+
+    /** The number of acknowledged messages by stream. Message K has the text K, and must get sequence K. */
+    private final long[] acknowledged = new long[REPLICATED + SINGLE];
+
+    private final AtomicBoolean writing = new AtomicBoolean();
+    private TestingNodes nodes;
+    private Connection client;
+    private Connection system;
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        writing.set(false);
+        for (Connection connection : new Connection[] {client, system}) {
+            if (connection != null) {
+                connection.close();
+            }
+        }
+        nodes.close();
+    }
+
+    @Test
+    void growsRestsAndReplacesALostNode() throws Exception {
+        startThree();
+        Future<?> writer = write(acknowledged.length);
+        for (int node = 3; node < 6; node++) {
+            nodes.start(node);
+        }
+        JsonNode spread = awaitRest(6);
+        assertThat(spread.path("nodes")).allSatisfy(node -> {
+            assertThat(node.path("replicas").asInt()).isBetween(1, 5);
+            assertThat(node.path("single_replica_streams").asInt()).isPositive();
+        });
+        assertThat(spread.path("nodes").valueStream().skip(3))
+                .anyMatch(node -> node.path("leaders").asInt() > 0);
+        await("the replicas that left are deleted")
+                .untilAsserted(() -> assertThat(nodes.home(0).resolve("store/jetstream/groups/.deleted"))
+                        .isEmptyDirectory());
+        verify(writer, acknowledged.length);
+
+        writer = write(REPLICATED);
+        nodes.kill(0);
+        await("the other node of its zone has every group").untilAsserted(() -> {
+            JsonNode plan = plan();
+            assertThat(plan.at("/nodes/0/replicas").asInt(-1)).as("%s", plan).isZero();
+            assertThat(plan.at("/nodes/3/replicas").asInt()).isEqualTo(6);
+            assertThat(plan.path("moves")).isEmpty();
+            assertThat(metricsOf(plan)).contains("penstock_balancer_obstacles{kind=\"single_replica\"} 1");
+        });
+        // With a second zone gone, every group and the metadata depend on the new replicas.
+        nodes.kill(2);
+        nodes.kill(5);
+        verify(writer, REPLICATED);
+        await("the metadata has a leader").until(() -> plan().has("leader"));
+    }
+
+    private void startThree() throws Exception {
+        nodes = new TestingNodes(directory, 6, null, null);
+        nodes.founders(3);
+        nodes.jetStream("loops: 2, replace_after: \"3s\"");
+        for (int node = 0; node < 3; node++) {
+            nodes.start(node);
+        }
+        client = connect("a");
+        system = connect("sys");
+        await("three nodes").until(() -> isBalanced(plan(), 3));
+        for (int i = 0; i < acknowledged.length; i++) {
+            String config = "{\"name\":\"S%d\",\"num_replicas\":%d}".formatted(i, i < REPLICATED ? 3 : 1);
+            Message made = client.request(
+                    "$JS.API.STREAM.CREATE.S" + i, config.getBytes(StandardCharsets.UTF_8), TestingNodes.PATIENCE);
+            assertThat(JSON.readTree(made.getData()).path("error")).isEmpty();
+        }
+    }
+
+    private Connection connect(String user) throws Exception {
+        return Nats.connect(Options.builder()
+                .server("nats://127.0.0.1:" + nodes.node(1).port("nats"))
+                .userInfo(user, user)
+                .connectionTimeout(TestingNodes.PATIENCE)
+                .build());
+    }
+
+    private static ConditionFactory await(String what) {
+        return Awaitility.await(what).atMost(TestingNodes.PATIENCE).pollInterval(Duration.ofMillis(250));
+    }
+
+    private JsonNode plan() throws Exception {
+        Message answer = system.request("$JS.API.META.BALANCER.INFO", null, Duration.ofSeconds(2));
+        return answer == null ? JSON.createObjectNode() : JSON.readTree(answer.getData());
+    }
+
+    private String metricsOf(JsonNode plan) throws Exception {
+        return nodes.node(Integer.parseInt(plan.path("leader").asText().substring(1)))
+                .get("metrics")
+                .body();
+    }
+
+    private static boolean isBalanced(JsonNode plan, int nodes) {
+        return plan.path("nodes").size() == nodes && plan.path("state").asText().equals("balanced");
+    }
+
+    /** Waits until the plan stays empty for longer than the time between two rounds. */
+    private JsonNode awaitRest(int count) {
+        return await("rest").during(Duration.ofSeconds(4)).until(this::plan, plan -> isBalanced(plan, count));
+    }
+
+    /** Publishes to the first streams in turn until told to stop, and then once more to each. */
+    private Future<?> write(int streams) {
+        writing.set(true);
+        FutureTask<Void> task = new FutureTask<>(() -> {
+            JetStream js = client.jetStream(JetStreamOptions.builder()
+                    .requestTimeout(Duration.ofSeconds(2))
+                    .build());
+            for (boolean more = true; more; ) {
+                more = writing.get();
+                for (int i = 0; i < streams; i++) {
+                    publish(js, i);
+                }
+            }
+            return null;
+        });
+        Thread.ofPlatform().daemon().start(task);
+        return task;
+    }
+
+    /** A publish that meets a leader change is sent again with the same id, as the guide tells clients to. */
+    private void publish(JetStream js, int stream) {
+        String text = Long.toString(acknowledged[stream] + 1);
+        PublishOptions id = PublishOptions.builder().messageId(text).build();
+        long sequence = await("an acknowledgement of S" + stream)
+                .pollInSameThread()
+                .pollDelay(Duration.ofMillis(5))
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(
+                        () -> js.publish("S" + stream, text.getBytes(StandardCharsets.UTF_8), id)
+                                .getSeqno(),
+                        any -> true);
+        assertThat(sequence).isEqualTo(++acknowledged[stream]);
+    }
+
+    private void verify(Future<?> writer, int streams) throws Exception {
+        writing.set(false);
+        writer.get();
+        JetStreamManagement management = client.jetStreamManagement(
+                JetStreamOptions.builder().requestTimeout(TestingNodes.PATIENCE).build());
+        for (int i = 0; i < streams; i++) {
+            for (long sequence = 1; sequence <= acknowledged[i]; sequence++) {
+                assertThat(management.getMessage("S" + i, sequence).getData())
+                        .asString()
+                        .isEqualTo(Long.toString(sequence));
+            }
+        }
+    }
+}
