@@ -22,7 +22,7 @@ public final class Copies {
             new Trial<>("move-in", Copies::fillOrigin, Copies::moveIn));
 
     private static final String STREAM = "big";
-    private static final int MESSAGE_BYTES = 4096;
+    private static final int MESSAGE_BYTES = 16 << 10;
     private static final double MESSAGES_PER_SECOND = SteadyWriter.BYTES_PER_SECOND / MESSAGE_BYTES;
 
     /**

@@ -5,7 +5,6 @@ import io.penstock.benchmarks.client.ApiConnection;
 import io.penstock.benchmarks.client.Latencies;
 import io.penstock.benchmarks.client.RequestLoad;
 import java.io.IOException;
-import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,25 +66,20 @@ public final class PlanLimits {
                 List.of(leafPort));
     }
 
-    /** Connects all members while the quiet account logs in four times a second. */
+    /** Connects all members while the quiet account logs in twice a second. */
     private String gather(List<Operator.User> members, List<Integer> targets) throws IOException, InterruptedException {
         Operator.User neighbour = operator.quietUser();
         Latencies logins = new Latencies();
-        try (Crowd crowd = new Crowd()) {
-            for (int i = 0; i < members.size(); i++) {
-                crowd.add(targets.get(i % targets.size()), members.get(i));
-            }
+        try (Crowd crowd = new Crowd(members, targets, Crowd.CLIENT_TIMEOUT)) {
             Supplier<String> report =
                     () -> "%s; the neighbour's longest login took %,.0f ms".formatted(crowd, logins.at(1));
             try {
                 Session.await(limit, () -> {
-                    long begin = System.nanoTime();
-                    try (Socket socket = new Socket()) {
-                        Crowd.logIn(socket, ports.getFirst(), neighbour, (int) limit.toMillis());
-                    } finally {
-                        logins.add(System.nanoTime() - begin);
+                    try (Crowd one = new Crowd(List.of(neighbour), ports, limit)) {
+                        Session.await(limit, one::allConnected);
+                        logins.add(one.longestNanos());
                     }
-                    return crowd.connected() == members.size();
+                    return crowd.allConnected();
                 });
             } catch (IOException e) {
                 throw new IOException(e.getMessage() + "; " + report.get(), e);
