@@ -3,6 +3,8 @@ package io.penstock.jetstream;
 import static io.penstock.jetstream.TestingMembers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.storage.segment.ChunkTable;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -45,6 +47,29 @@ class ClusterVersionTest {
         List.of("n1", "n2").forEach(cluster::restart);
         cluster.nodes.run(20 * SECOND);
         assertThat(upToDate()).containsExactly(true, true);
+    }
+
+    @Test
+    void manifestsAreWrittenInChunksOnlyFromVersionFourOn() {
+        cluster.nodes.version("n3", 3);
+        cluster.awaitGroups(3);
+        cluster.create("S", 3, "");
+        assertThat(writesChunks("before")).isFalse();
+
+        List.of("n1", "n2", "n3").forEach(node -> cluster.nodes.version(node, 4));
+        cluster.nodes.run(20 * SECOND);
+        assertThat(writesChunks("after")).isTrue();
+    }
+
+    private boolean writesChunks(String id) {
+        JsonNode info = cluster.info("S");
+        String subject = info.at("/config/subjects/0").asText().replaceAll("[*>]", "a");
+        assertThat(cluster.publish(subject, "x", id.repeat(100)).path("seq").asLong()).isPositive();
+        cluster.nodes.run(SECOND);
+        cluster.checkpoint("n1", info.at("/cluster/raft_group").asText());
+        cluster.nodes.run(SECOND);
+        return cluster.disks.get("n1").files().stream()
+                .anyMatch(file -> ChunkTable.isChunkFile(file.getFileName().toString()));
     }
 
     @Test

@@ -99,6 +99,26 @@ class ConsumerSlicesTest {
     }
 
     @Test
+    void aBacklogIsCountedFromTheSubjectIndexOrElseInSlices() {
+        createStream("");
+        node.createConsumer("S", "whole", EXPLICIT + ",\"filter_subject\":\"s.*\"");
+        node.createConsumer("S", "part", EXPLICIT
+                + ",\"filter_subject\":\"s.0\",\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":11");
+        for (int i = 0; i < MESSAGES; i++) {
+            node.send("s." + i % 2, null, "x");
+        }
+        node.loop.runAll();
+
+        TestingNode.Inbox whole = ask("CONSUMER.INFO.S.whole", "");
+        assertThat(turnsUntil(() -> !whole.messages.isEmpty(), () -> {})).isLessThan(8);
+        assertThat(TestingNode.json(whole.take()).get("num_pending").asLong()).isEqualTo(MESSAGES);
+
+        TestingNode.Inbox part = ask("CONSUMER.INFO.S.part", "");
+        assertThat(turnsUntil(() -> !part.messages.isEmpty(), () -> {})).isGreaterThan(MESSAGES / 4_000 - 2);
+        assertThat(TestingNode.json(part.take()).get("num_pending").asLong()).isEqualTo(MESSAGES / 2 - 5);
+    }
+
+    @Test
     void aPullWithoutWaitingGetsAMatchFarAheadAndThenHearsOfTheEnd() {
         createStream("");
         node.createConsumer("S", "c", EXPLICIT + ",\"filter_subject\":\"s.rare.*\"");

@@ -175,6 +175,7 @@ final class TestingMembers {
             StoreDirectory stores =
                     StoreDirectory.open(disks.get(member.name), Path.of("/groups/" + name), SMALL, metrics);
             GroupSnapshots snapshots = new GroupSnapshots(stores.transfer(), CopyThrottle.unlimited());
+            stores.chunkManifestsWhen(host::mayChunkManifests);
             RaftGroup log = member.raft.open(logName, host.loop(), voters, snapshots);
             Set<Checkpointed> parts = new LinkedHashSet<>();
             HostedGroup group = host.open(name, log, stores, new CheckpointParts() {

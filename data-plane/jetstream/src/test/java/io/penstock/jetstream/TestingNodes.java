@@ -123,6 +123,7 @@ final class TestingNodes {
             DamagedStreams damage = new DamagedStreams(metrics);
             stores = StoreDirectory.open(disks.get(node.name), Path.of("/js", group), SMALL, damage);
             GroupSnapshots snapshots = new GroupSnapshots(stores.transfer(), CopyThrottle.unlimited());
+            stores.chunkManifestsWhen(() -> true);
             log = cluster.engine(node.name).open(logName, host.loop(), voters, snapshots);
             engine = host.open(group, log, stores, new CheckpointParts() {
                 @Override
