@@ -1,5 +1,6 @@
 package io.penstock.benchmarks;
 
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.benchmarks.client.Api;
 import io.penstock.benchmarks.client.ApiConnection;
@@ -93,6 +94,7 @@ final class LargeStreamCommand implements Callable<Integer> {
         publishUpTo(node, size);
         fillCpu = Proc.cpuNanos(node.pid()) - fillCpu;
         node.stop(false);
+        long journal = journalBytes(node);
         start(node);
         long held = ask(node, "STREAM.INFO.S", "").at("/state/messages").asLong();
         if (held != stored) {
@@ -110,15 +112,26 @@ final class LargeStreamCommand implements Callable<Integer> {
                 .completeOnTimeout(null, PAST_A_CHECKPOINT.toSeconds(), TimeUnit.SECONDS)
                 .join();
         System.out.printf(
-                "%,d messages (%.1f s of CPU to fill): the start read %.1f MiB in %.1f s of CPU, consumer info %.1f MiB;"
+                "%,d messages (%.1f s of CPU to fill): the start read %.1f MiB with a journal of %.1f MiB,"
+                        + " in %.1f s of CPU; consumer info read %.1f MiB;"
                         + " %d messages and a checkpoint wrote %.2f MiB%n",
                 held,
                 fillCpu / 1e9,
                 startRead / MIB,
+                journal / MIB,
                 startCpu / 1e9,
                 countRead / MIB,
                 CHANGED,
                 (Proc.writtenChars(node.pid()) - written) / MIB);
+    }
+
+    /** A start reads the journal whatever the streams hold. */
+    private static long journalBytes(Node node) throws IOException {
+        try (Stream<Path> files = Files.walk(node.store())) {
+            return files.filter(file -> file.toString().endsWith(".journal"))
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
+        }
     }
 
     /** Only the last message asks for an acknowledgement; the server pauses a publisher that is too fast. */

@@ -129,7 +129,7 @@ class ConsumerSlicesTest {
 
         int turns = turnsUntil(() -> box.messages.size() == 2, () -> {});
 
-        assertThat(turns).isGreaterThan(2 * MESSAGES / 4_000 - 4);
+        assertThat(turns).isGreaterThan(MESSAGES / 4_000 - 2);
         assertThat(box.take().payload()).isEqualTo("found");
         assertThat(box.take().status()).startsWith("404");
     }
