@@ -188,8 +188,8 @@ backup:
   # Only for `helm template`: renders the Job that restores the backup of this id, or `latest`, as a superuser.
   restore: {name: "", databaseUser: postgres}
   resources:
-    requests: {cpu: 250m, memory: 512Mi}
-    limits: {memory: 512Mi}
+    requests: {cpu: 250m, memory: 1Gi}
+    limits: {memory: 1Gi}
 
 podSecurityContext:
   runAsNonRoot: true

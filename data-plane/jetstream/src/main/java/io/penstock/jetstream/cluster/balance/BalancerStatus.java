@@ -111,7 +111,7 @@ public record BalancerStatus(
         String describe() {
             if (to.isEmpty()) {
                 return kind.equals(label(Move.Kind.STREAM))
-                        ? "cancelling the move of stream %s, because its target is offline".formatted(subject)
+                        ? "cancelling the move of stream %s, because its target is offline or full".formatted(subject)
                         : "dropping replica %s from %s (%s)".formatted(subject, from, reason);
             }
             return "moving %s %s%s to %s (%s, %d bytes)"

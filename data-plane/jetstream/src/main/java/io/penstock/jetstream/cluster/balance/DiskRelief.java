@@ -19,7 +19,7 @@ final class DiskRelief {
 
     void plan() {
         layout.nodes().stream()
-                .filter(node -> node.settled() && !node.receiving)
+                .filter(node -> node.settled() && (!node.receiving || node.use() > Node.CRITICAL))
                 .sorted(Comparator.comparingDouble(Node::use).reversed())
                 .forEachOrdered(node -> {
                     if (node.size.bytes() + node.leavingBytes > node.capacity * Node.CRITICAL) {

@@ -21,7 +21,7 @@ final class Planner {
     final Set<String> stuck = new TreeSet<>();
 
     private final Layout layout;
-    private final boolean paused;
+    final boolean paused;
 
     /** Moves that tenants ask for take no slot, so a tenant cannot hold up the balancer. */
     private final CopySlots slots = new CopySlots();
@@ -72,21 +72,29 @@ final class Planner {
         from.exchanging = true;
         to.exchanging = true;
         boolean sameConfig = layout.seen.state().desired(stream).equals(stream.config());
-        Node receiver = to.target.getFirst();
-        // A stream may be fenced while it waits for its target, so a move to a node that is gone is cancelled.
-        if (sameConfig
-                && to.solo()
-                && !receiver.online()
-                && from.leader != null
-                && starting.size() < MAX_STARTS
-                && (reason != Move.Reason.OTHER || receiver.presence == Plan.Presence.LOST)) {
-            starting.add(new Move(Move.Kind.STREAM, Move.Reason.NODE_LOST, from.name, stream, from.name, "", 0));
+        Move.Reason cancel = reasonToCancel(to, reason != Move.Reason.OTHER);
+        if (sameConfig && cancel != null && from.leader != null && starting.size() < MAX_STARTS) {
+            starting.add(new Move(Move.Kind.STREAM, cancel, from.name, stream, from.name, "", 0));
             return;
         }
         running.add(new Move(Move.Kind.STREAM, reason, from.name, stream, from.name, to.name, bytes));
         if (reason != Move.Reason.OTHER) {
             take(from, to.target, bytes);
         }
+    }
+
+    /**
+     * A stream may be fenced while it waits for its target, so a move that cannot finish is cancelled.
+     *
+     * @param own whether the balancer started the move
+     * @return null if the move goes on
+     */
+    private static Move.Reason reasonToCancel(Group to, boolean own) {
+        long gone = to.target.stream().filter(node -> own ? !node.online() : node.presence == Plan.Presence.LOST).count();
+        if (to.leader == null && gone * 2 >= to.target.size()) {
+            return Move.Reason.NODE_LOST;
+        }
+        return own && to.target.stream().anyMatch(node -> node.online() && node.use() > 1) ? Move.Reason.DISK_FULL : null;
     }
 
     private Move.Reason reason(Move.Key key) {

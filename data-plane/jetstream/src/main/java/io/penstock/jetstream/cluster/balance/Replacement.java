@@ -1,5 +1,7 @@
 package io.penstock.jetstream.cluster.balance;
 
+import java.util.Map;
+import java.util.HashMap;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.rpc.NodeLoad.Size;
 import java.util.Comparator;
@@ -55,7 +57,8 @@ final class Replacement {
         List<Node> leaving = group.target.stream()
                 .filter(node -> reasonToLeave(group, node) != null)
                 .sorted(Comparator.comparing((Node node) -> !node.is(NodeEntry.State.REMOVED))
-                        .thenComparing(Node::online))
+                        .thenComparing(node -> planner.paused && !node.is(NodeEntry.State.DRAINING))
+.thenComparing(Node::online))
                 .toList();
         boolean copying = group.leader != null
                 && group.target.stream()
@@ -70,6 +73,21 @@ final class Replacement {
         }
         if (planned) {
             planner.stuck.remove(group.name);
+        } else if (leaving.isEmpty() && group.streamCount > 0) {
+            reportSharedZone(group);
+        }
+    }
+
+    /** A node's zone tag may change after its groups were placed. */
+    private void reportSharedZone(Group group) {
+        Map<String, Node> byZone = new HashMap<>();
+        for (Node node : group.target.stream().sorted(Comparator.comparing(each -> each.name)).toList()) {
+            Node other = node.zone.isEmpty() ? null : byZone.put(node.zone, node);
+            if (other != null) {
+                planner.blocked(Obstacle.Kind.NO_NODE, node,
+                        "%s and %s hold replicas of the same streams in zone %s. Correct the tags, or drain one of them."
+                                .formatted(other.name, node.name, node.zone));
+            }
         }
     }
 

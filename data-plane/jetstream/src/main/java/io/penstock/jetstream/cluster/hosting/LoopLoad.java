@@ -37,6 +37,9 @@ final class LoopLoad {
 
     private static final int MAX_LISTED_MOVING = 256;
 
+/** Half of what a move can hand over. A stream with more moves only with its group. */
+private static final long MAX_HANDOVER_BYTES = 32L << 20;
+
     /** A loop that is less busy keeps no counter for each stream. */
     private static final double IDLE = 0.1;
 
@@ -146,7 +149,7 @@ final class LoopLoad {
             StreamState state = stream.store().state();
             long recent = messagesSinceLastScan(stream, state.lastSequence());
             messages += recent;
-            if (stream.isVolatile()) {
+            if (stream.isVolatile() || stream.isHidden()) {
                 return;
             }
             long committed = Math.clamp(stream.config().maxBytes(), state.bytes(), QuotaKey.MAX_AMOUNT);
@@ -155,18 +158,27 @@ final class LoopLoad {
             StreamAssignment assigned = voters.isEmpty()
                     ? null
                     : metadata.stream(stream.account(), stream.config().name());
-            if (assigned == null || assigned.generation() != stream.generation() || stream.isHidden()) {
+            if (assigned == null || assigned.generation() != stream.generation()) {
                 return;
             }
             Sample sample = new Sample(stream.account(), assigned.stream(), own, recent);
             if (assigned.target().isEmpty() && assigned.group().equals(name)) {
-                keepTop(largest, sample);
+                if (handoverBytes(stream, state) > MAX_HANDOVER_BYTES) {
+return;
+}
+keepTop(largest, sample);
                 if (recent > 0) {
                     keepTop(busiest, sample);
                 }
             } else if (moving.size() < MAX_LISTED_MOVING) {
                 moving.add(sample);
             }
+        }
+
+        /** Estimates what a move transfers while the stream is fenced: consumers, ids, TTLs and deleted ranges. */
+        private static long handoverBytes(StreamMachine stream, StreamState state) {
+            long deleted = state.lastSequence() - state.firstSequence() + 1 - state.messages();
+            return stream.memoryBytes() - stream.store().memoryBytes() + 8 * Math.min(deleted, state.messages());
         }
 
         private static void keepTop(Queue<Sample> top, Sample sample) {

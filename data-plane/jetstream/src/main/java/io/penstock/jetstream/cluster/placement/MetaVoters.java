@@ -48,7 +48,10 @@ public final class MetaVoters {
                 (lost.contains(replica.node()) ? lostVoters : voters).add(replica.node());
             }
         }
-        int wanted = Math.min(MAX_VOTERS, members.size() % 2 == 0 ? members.size() - 1 : members.size());
+        // Lost members add no seats, or replacements would leave dead voters behind.
+        int staying = (int) members.stream().filter(node -> !lost.contains(node)).count();
+        int counted = Math.min(members.size(), Math.max(Math.max(3, staying), voters.size() | 1));
+        int wanted = Math.min(MAX_VOTERS, counted % 2 == 0 ? counted - 1 : counted);
         List<String> candidates = members.stream()
                 .filter(node -> online.test(node) && !lost.contains(node))
                 .toList();

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.cluster.balance;
 
+import java.util.stream.Stream;
 import static io.penstock.jetstream.cluster.balance.TestingFleet.GIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -202,5 +203,43 @@ class BalancerTest {
                         .voters();
         assertThat(voters.apply(Set.of("n2"))).containsExactly("n0", "n1", "n3", "n4", "n5");
         assertThat(voters.apply(Set.of("n2", "n5", "n8"))).containsExactly("n0", "n1", "n3", "n4", "n2");
+    }
+
+    @Test
+    void aSecondReplacementLeavesNoLostNodeWithAVote() {
+        fleet.addNodes(2);
+        Set<String> lost = Set.of("n0", "n1");
+        List<Replica> replicas = Stream.of("n1", "n2", "n3")
+                .map(node -> new Replica(node, true, false, true, 0, 0, lost.contains(node))).toList();
+
+        MetaVoters.Seats seats = MetaVoters.of(fleet.state(), replicas, "az:", node -> !lost.contains(node), lost);
+
+        assertThat(seats.voters()).containsExactlyInAnyOrder("n2", "n3", "n4");
+    }
+
+    @Test
+    void reportsTwoReplicasInOneZone() {
+        fleet.addNodes(1);
+        fleet.addStream(fleet.addGroup("n0", "n1", "n3"), GIB);
+        Observation seen = fleet.history.observe(fleet.state(), Map.of(), 0);
+
+        assertThat(Balancer.plan(seen, "az:", 0).obstacles()).extracting(Obstacle::message)
+                .anyMatch(message -> message.startsWith("n0 and n3 hold replicas of the same streams in zone az:0."));
+    }
+
+    @Test
+    void cancelsAMoveWhoseTargetGroupLosesItsMajority() {
+        addGroups(1, 500);
+        String moving = fleet.addStream("G0", 350 * GIB);
+        fleet.addNodes(3);
+        String target = fleet.addGroup("n3", "n4", "n5");
+        fleet.run(4);
+        assertThat(fleet.state().stream("A", moving).target()).isEqualTo(target);
+
+        fleet.offline.addAll(List.of("n3", "n4"));
+        fleet.run(2);
+
+        assertThat(fleet.state().stream("A", moving).target()).isEmpty();
+        assertThat(fleet.state().stream("A", moving).group()).isEqualTo("G0");
     }
 }
