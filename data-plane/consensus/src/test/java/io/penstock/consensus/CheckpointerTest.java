@@ -2,11 +2,11 @@ package io.penstock.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.storage.cache.IndexMemory;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.StoreFactory;
 import io.penstock.storage.StreamStore;
+import io.penstock.storage.cache.IndexMemory;
 import io.penstock.storage.disk.TestingDisk;
 import io.penstock.storage.journal.Journal;
 import io.penstock.storage.journal.JournalOptions;
@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 /** Journal, solo log, file stores and checkpointer together, on a disk that loses its power. */
 class CheckpointerTest {
     private static final int STREAMS = 3;
-    private static final StoreOptions SMALL_STORES =
-            new StoreOptions(4096, 300, 600, new IndexMemory(3000, 4096, 128 << 10, Runnable::run, Runnable::run), 4, 6);
+    private static final StoreOptions SMALL_STORES = new StoreOptions(
+            4096, 300, 600, new IndexMemory(3000, 4096, 128 << 10, Runnable::run, Runnable::run), 4, 6);
 
     private final StorageMetrics metrics = new StorageMetrics();
 

@@ -64,7 +64,8 @@ class ClusterVersionTest {
     private boolean writesChunks(String id) {
         JsonNode info = cluster.info("S");
         String subject = info.at("/config/subjects/0").asText().replaceAll("[*>]", "a");
-        assertThat(cluster.publish(subject, "x", id.repeat(100)).path("seq").asLong()).isPositive();
+        assertThat(cluster.publish(subject, "x", id.repeat(100)).path("seq").asLong())
+                .isPositive();
         cluster.nodes.run(SECOND);
         cluster.checkpoint("n1", info.at("/cluster/raft_group").asText());
         cluster.nodes.run(SECOND);

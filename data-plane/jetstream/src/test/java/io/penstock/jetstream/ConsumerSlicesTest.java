@@ -102,8 +102,10 @@ class ConsumerSlicesTest {
     void aBacklogIsCountedFromTheSubjectIndexOrElseInSlices() {
         createStream("");
         node.createConsumer("S", "whole", EXPLICIT + ",\"filter_subject\":\"s.*\"");
-        node.createConsumer("S", "part", EXPLICIT
-                + ",\"filter_subject\":\"s.0\",\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":11");
+        node.createConsumer(
+                "S",
+                "part",
+                EXPLICIT + ",\"filter_subject\":\"s.0\",\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":11");
         for (int i = 0; i < MESSAGES; i++) {
             node.send("s." + i % 2, null, "x");
         }

@@ -2,7 +2,6 @@ package io.penstock.jetstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.storage.cache.IndexMemory;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.JetStreamLimits;
@@ -25,6 +24,7 @@ import io.penstock.jetstream.node.ClusterNode;
 import io.penstock.jetstream.repair.GroupSnapshots;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.storage.StorageMetrics;
+import io.penstock.storage.cache.IndexMemory;
 import io.penstock.storage.disk.TestingDisk;
 import io.penstock.storage.store.CopyThrottle;
 import io.penstock.storage.store.StoreDirectory;
@@ -45,8 +45,8 @@ import java.util.function.BiConsumer;
 /** Nodes that form a cluster by themselves, with one account, the system account and clients; in virtual time. */
 final class TestingMembers {
     static final long SECOND = 1_000_000_000L;
-    private static final StoreOptions SMALL =
-            new StoreOptions(4096, 300, 600, new IndexMemory(3000, 4096, 128 << 10, Runnable::run, Runnable::run), 4, 6);
+    static final StoreOptions SMALL = new StoreOptions(
+            4096, 300, 600, new IndexMemory(3000, 4096, 128 << 10, Runnable::run, Runnable::run), 4, 6);
 
     /** What each node may carry: bytes in files and in memory, -1 for any; replicated assets, 0 for any. */
     record NodeLimits(long storage, long memory, int haAssets) {

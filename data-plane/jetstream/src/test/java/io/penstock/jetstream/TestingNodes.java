@@ -1,6 +1,5 @@
 package io.penstock.jetstream;
 
-import io.penstock.storage.cache.IndexMemory;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.consensus.Checkpointed;
@@ -28,7 +27,6 @@ import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.disk.TestingDisk;
 import io.penstock.storage.store.CopyThrottle;
 import io.penstock.storage.store.StoreDirectory;
-import io.penstock.storage.store.StoreOptions;
 import io.penstock.storage.store.StoreTransfer;
 import io.penstock.storage.store.StoreTransfer.Purpose;
 import java.io.IOException;
@@ -55,8 +53,6 @@ final class TestingNodes {
     static final String GROUP = "S-R3F-1";
     static final String OTHER = "S-R3F-2";
     static final long SECOND = 1_000_000_000L;
-    private static final StoreOptions SMALL =
-            new StoreOptions(4096, 300, 600, new IndexMemory(3000, 4096, 128 << 10, Runnable::run, Runnable::run), 4, 6);
 
     /** One node's present life. */
     final class Node {
@@ -121,7 +117,7 @@ final class TestingNodes {
         Part(Node node, int loop, String group, String logName, List<String> voters) {
             GroupHost host = node.hosts.all().get(loop);
             DamagedStreams damage = new DamagedStreams(metrics);
-            stores = StoreDirectory.open(disks.get(node.name), Path.of("/js", group), SMALL, damage);
+            stores = StoreDirectory.open(disks.get(node.name), Path.of("/js", group), TestingMembers.SMALL, damage);
             GroupSnapshots snapshots = new GroupSnapshots(stores.transfer(), CopyThrottle.unlimited());
             stores.chunkManifestsWhen(() -> true);
             log = cluster.engine(node.name).open(logName, host.loop(), voters, snapshots);
@@ -224,11 +220,11 @@ final class TestingNodes {
 
             @Override
             public void markDiverged(long id) {
-stores.transfer().markDiverged(id);
-}
+                stores.transfer().markDiverged(id);
+            }
 
-@Override
-public void discardUnfinished() throws IOException {
+            @Override
+            public void discardUnfinished() throws IOException {
                 stores.transfer().discardUnfinished();
             }
 

@@ -2,10 +2,10 @@ package io.penstock.jetstream.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.storage.cache.IndexMemory;
 import io.penstock.jetstream.node.Scrubber.Pauses;
 import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.StreamStore;
+import io.penstock.storage.cache.IndexMemory;
 import io.penstock.storage.disk.TestingDisk;
 import io.penstock.storage.store.StoreDirectory;
 import io.penstock.storage.store.StoreOptions;
@@ -17,8 +17,8 @@ import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 
 class ScrubberTest {
-    private static final StoreOptions SMALL =
-            new StoreOptions(4096, 300, 600, new IndexMemory(3000, 4096, 128 << 10, Runnable::run, Runnable::run), 4, 6);
+    private static final StoreOptions SMALL = new StoreOptions(
+            4096, 300, 600, new IndexMemory(3000, 4096, 128 << 10, Runnable::run, Runnable::run), 4, 6);
     private static final long DAY = 86_400_000_000_000L;
 
     private final TestingDisk disk = new TestingDisk();
