@@ -142,4 +142,7 @@ public interface Account {
     void addInterestListener(InterestListener listener);
 
     void removeInterestListener(InterestListener listener);
+
+    /** How many nodes of the cluster, this one included, have subscribed to just this subject. Local clients do not count. */
+    int subscribedNodes(String subject);
 }

@@ -195,10 +195,16 @@ final class Node implements Source {
         }
     }
 
+    private boolean hasStreams(String account) {
+        JetStream running = runningJetStream();
+        return running == null || running.storedAccounts().contains(account);
+    }
+
     /** Streams take in what their account imports also while none of its users is connected. */
     private void bringIn(String account) {
         var _ = access.account(account).whenComplete((found, failure) -> {
-            if (failure != null) {
+            // Another node may name a new account before its claims have arrived here.
+            if (failure != null && hasStreams(account)) {
                 log.warn("The streams of account " + account + " are kept but not served: " + failure.getMessage());
             }
         });

@@ -400,4 +400,9 @@ public final class LocalAccount implements RoutingAccount {
     public String toString() {
         return name;
     }
+
+    @Override
+    public int subscribedNodes(String subject) {
+        return graph.subscribedNodes(subject);
+    }
 }

@@ -11,6 +11,7 @@ import io.penstock.broker.management.ManagementServices;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.ClaimsException;
 import io.penstock.broker.resolver.LoadedAccount;
+import io.penstock.broker.resolver.NewAccounts;
 import io.penstock.broker.resolver.ReplaceableResolver;
 import io.penstock.broker.resolver.ResolverConfig;
 import io.penstock.broker.resolver.Resolvers;
@@ -66,6 +67,7 @@ final class OperatorAccess extends AccessControl {
                 resolver,
                 trust,
                 sharing,
+                new NewAccounts(broker, workers.claims()),
                 clock,
                 workers.claims(),
                 broker.identity().cluster());

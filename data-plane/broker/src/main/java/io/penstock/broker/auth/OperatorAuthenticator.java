@@ -114,7 +114,7 @@ final class OperatorAuthenticator implements Authenticator {
             }
             requirePinned(token.claims().account());
             CompletableFuture<LoadedAccount> lookup =
-                    accounts.lookup(token.claims().account());
+                    accounts.lookupForLogin(token.claims().account());
             Executor executor = lookup.isDone()
                     ? Runnable::run
                     : rest -> inTurn(token.claims().account(), rest, answer);

@@ -78,7 +78,7 @@ final class OperatorCallout {
         if (!pinned.test(key)) {
             throw new CalloutException(noAccount(grant));
         }
-        return accounts.lookup(key).handle((target, failure) -> {
+        return accounts.lookupForLogin(key).handle((target, failure) -> {
             try {
                 if (failure != null) {
                     throw new RefusedException(noAccount(grant));

@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The accounts of operator mode that are in use here: found through the resolver when first needed, and kept in step with
- * every update. Accounts nobody uses are not loaded.
+ * every update. Accounts nobody uses are not loaded, except that a push loads an account of the managed service.
  *
  * <p>All changes run on one thread, the executor given; reading is safe from any.
  */
@@ -40,6 +40,7 @@ public final class AccountDirectory {
     private final AccountResolver resolver;
     private volatile TrustChain trust;
     private final Sharing sharing;
+    private final NewAccounts newAccounts;
     private final InstantSource clock;
     private final Executor executor;
 
@@ -60,6 +61,7 @@ public final class AccountDirectory {
             AccountResolver resolver,
             TrustChain trust,
             Sharing sharing,
+            NewAccounts newAccounts,
             InstantSource clock,
             Executor executor,
             String cluster) {
@@ -67,6 +69,7 @@ public final class AccountDirectory {
         this.resolver = resolver;
         this.trust = trust;
         this.sharing = sharing;
+        this.newAccounts = newAccounts;
         this.clock = clock;
         this.executor = executor;
         this.cluster = cluster == null ? "" : cluster;
@@ -110,6 +113,29 @@ public final class AccountDirectory {
                 result.complete(load(key));
             } catch (ClaimsException | IOException | RuntimeException e) {
                 result.completeExceptionally(e);
+            }
+        });
+        return result;
+    }
+
+    /** As {@link #lookup}, but for a new account it completes only when the cluster can answer its JetStream requests. */
+    public CompletableFuture<LoadedAccount> lookupForLogin(String key) {
+        CompletableFuture<LoadedAccount> result = new CompletableFuture<>();
+        var _ = lookup(key).whenComplete((found, failure) -> {
+            if (failure != null) {
+                result.completeExceptionally(failure);
+            } else {
+                // The claims may have changed during the wait.
+                var _ = newAccounts
+                        .ready(found.account())
+                        .thenCompose(_ -> lookup(key))
+                        .whenComplete((current, gone) -> {
+                            if (gone != null) {
+                                result.completeExceptionally(gone);
+                            } else {
+                                result.complete(current);
+                            }
+                        });
             }
         });
         return result;
@@ -179,7 +205,9 @@ public final class AccountDirectory {
     public boolean update(AccountClaims claims, String jwt) throws ClaimsException, IOException {
         boolean fresh = resolver.store(claims.subject(), jwt);
         LoadedAccount known = loaded.get(claims.subject());
-        boolean awaited = sharing.missingExporters().contains(claims.subject());
+        // The control plane uses a new account at once, in any region.
+        boolean awaited =
+                ClaimsToAccount.isManaged(claims) || sharing.missingExporters().contains(claims.subject());
         if (!fresh || (known == null && !awaited)) {
             return known != null;
         }
@@ -302,9 +330,12 @@ public final class AccountDirectory {
         account.updateMappings(mappings);
         account.setRegionLocal(OpenRegions.of(claims.tags()).local());
         account.updateTraceSampling(ClaimsToAccount.traceSampling(claims));
+        JetStreamLimits jetStream = account.isSystem() ? null : ClaimsToAccount.jetStream(claims);
+        if (jetStream != null && account.jetStream() == null) {
+            newAccounts.add(key);
+        }
         loaded.put(key, now);
         sharing.declare(key, shares);
-        JetStreamLimits jetStream = account.isSystem() ? null : ClaimsToAccount.jetStream(claims);
         account.updateJetStream(jetStream);
         listeners.forEach(listener -> listener.applied(now, first));
         return now;

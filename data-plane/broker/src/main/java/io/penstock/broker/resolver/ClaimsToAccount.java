@@ -86,11 +86,9 @@ final class ClaimsToAccount {
         }
         Map<String, JetStreamLimits> tiers = new LinkedHashMap<>();
         limits.tiers().forEach((name, tier) -> tiers.put(name, jetStream(tier, Map.of(), 1)));
-        boolean managed = claims.signingKeys().stream()
-                .anyMatch(key ->
-                        key.isScoped() && Management.ROLE.equals(key.scope().role()));
+
         return jetStream(limits.jetStream(), tiers, replicas(claims, DEFAULT_REPLICAS))
-                .withPolicy(replicas(claims, MIN_REPLICAS), managed)
+                .withPolicy(replicas(claims, MIN_REPLICAS), isManaged(claims))
                 .withPlan(claims.tags().contains(POOLED), Restriction.of(claims.tags()))
                 .withRegions(OpenRegions.of(claims.tags()));
     }
@@ -234,5 +232,12 @@ final class ClaimsToAccount {
         return one.kind() == io.penstock.claims.ShareKind.STREAM
                 ? SubjectPath.between((to.endsWith(".") ? to : to + ".") + subject, subject)
                 : SubjectPath.between(subject, to);
+    }
+
+    /** Whether the account has a signing key for the control plane. */
+    static boolean isManaged(AccountClaims claims) {
+        return claims.signingKeys().stream()
+                .anyMatch(key ->
+                        key.isScoped() && Management.ROLE.equals(key.scope().role()));
     }
 }

@@ -14,8 +14,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -314,6 +316,22 @@ public final class InterestGraph {
     public boolean hasSubscription(String subject) {
         SubjectTree.Match<SubscriptionEntry> match = tree.match(subject);
         return names(match.plain(), subject) || Arrays.stream(match.queues()).anyMatch(queue -> names(queue, subject));
+    }
+
+    /** How many nodes of the cluster have subscribed to just this subject. This node counts by its handlers. */
+    public int subscribedNodes(String subject) {
+        Set<String> nodes = new HashSet<>();
+        for (SubscriptionEntry sub : tree.match(subject).plain()) {
+            if (!sub.pattern().equals(subject)) {
+                continue;
+            }
+            if (sub.target() instanceof SubscriptionTarget.Remote remote && sub.region() == null) {
+                nodes.add(remote.server().serverName());
+            } else if (sub.hasScope(SubscriptionTarget.Scope.CLUSTER)) {
+                nodes.add("");
+            }
+        }
+        return nodes.size();
     }
 
     /** Whether anybody but this connection has a plain subscription that matches and differs at most in its last token. */

@@ -71,6 +71,7 @@ final class ClaimsServices {
             subscribe("$SYS.REQ.CLAIMS.DELETE", null, this::delete);
             ClaimsSync sync = new ClaimsSync(broker, directory, system, replies, services, executor);
             subscribe("$SYS.REQ.CLAIMS.PACK", "responder", question -> sync.pack(question, false));
+            subscribe("$SYS.REQ.CLAIMS.DIGEST", null, question -> digest(question, sync));
             sync.start();
         }
     }
@@ -152,6 +153,13 @@ final class ClaimsServices {
         } catch (IOException e) {
             // Silence tells the asker to try elsewhere; an empty reply would say that there is no such account.
             LOG.error("looking up account {} failed", question.token(3), e);
+        }
+    }
+
+    private void digest(Question question, ClaimsSync sync) throws SystemRequestException {
+        ObjectNode filter = Json.parse(question.body());
+        if (filter == null || ServerFilter.accepts(filter, broker)) {
+            sync.withDigest((_, own) -> replies.raw(question, own.encode()));
         }
     }
 

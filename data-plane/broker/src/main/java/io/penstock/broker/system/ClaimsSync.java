@@ -10,29 +10,31 @@ import io.penstock.broker.resolver.AccountResolver;
 import io.penstock.broker.resolver.ClaimsException;
 import io.penstock.broker.route.ClusterView;
 import io.penstock.broker.route.NodeDescription;
+import io.penstock.claims.ClaimsDigest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Makes nodes hold the same account JWTs again after one was away: each asks each node that comes for what it has, and
- * takes what is newer. A node is sent nothing when the sum of its JWTs is that of the other. On the directory's thread.
+ * takes what is newer. Only the JWTs of buckets whose digests differ are sent. On the directory's thread.
  */
 final class ClaimsSync implements ClusterView.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(ClaimsSync.class);
     private static final byte[] EMPTY = {};
-    private static final int SHA256_BYTES = 32;
+    /** JWTs that are read in one task, so that logins and pushes do not wait for all of them. */
+    private static final int ACCOUNTS_PER_TASK = 128;
+
     private static final int ATTEMPTS = 50;
     private static final long ATTEMPT_MILLIS = 200;
     private static final long REPEAT_SECONDS = 120;
@@ -90,7 +92,7 @@ final class ClaimsSync implements ClusterView.Listener {
 
     private void askSoon(String server) {
         try {
-            executor.execute(() -> ask(server, ATTEMPTS));
+            executor.execute(() -> withDigest((_, own) -> ask(server, own, ATTEMPTS)));
         } catch (RejectedExecutionException _) {
             // The server stops.
             return;
@@ -103,8 +105,10 @@ final class ClaimsSync implements ClusterView.Listener {
     }
 
     private void askAll() {
-        broker.cluster().nodes().values().forEach(node -> ask(node.serverId(), 1));
-        regionNodes().forEach(server -> ask(server, 1));
+        withDigest((_, own) -> {
+            broker.cluster().nodes().values().forEach(node -> ask(node.serverId(), own, 1));
+            regionNodes().forEach(server -> ask(server, own, 1));
+        });
     }
 
     /** The server ids of the nodes that this one has dialled in other regions. */
@@ -115,56 +119,87 @@ final class ClaimsSync implements ClusterView.Listener {
                 .toList();
     }
 
-    private void ask(String server, int attempts) {
+    /** A node of an earlier release takes the digest for a sum that differs, and sends all its JWTs. */
+    private void ask(String server, ClaimsDigest own, int attempts) {
         try {
             String answers = answersSubject(broker.identity().id());
-            boolean asked = client.publish(packSubject(server), answers, EMPTY, sum());
+            boolean asked = client.publish(packSubject(server), answers, EMPTY, own.encode());
             client.flush();
             // Its interest in the question may still be on its way.
             if (!asked && attempts > 1) {
-                var _ = executor.schedule(() -> ask(server, attempts - 1), ATTEMPT_MILLIS, TimeUnit.MILLISECONDS);
+                var _ = executor.schedule(() -> ask(server, own, attempts - 1), ATTEMPT_MILLIS, TimeUnit.MILLISECONDS);
             }
-        } catch (IOException | RuntimeException e) {
+        } catch (RuntimeException e) {
             LOG.error("asking another node for account JWTs failed", e);
         }
     }
 
-    private byte[] sum() throws IOException {
-        byte[] sum = new byte[SHA256_BYTES];
-        for (String account : resolver.accounts()) {
-            resolver.fetch(account).ifPresent(jwt -> exclusiveOr(sum, jwt));
+    /** Reads the stored JWTs, and gives their accounts and digest to {@code then}. */
+    void withDigest(BiConsumer<List<String>, ClaimsDigest> then) {
+        try {
+            List<String> accounts = resolver.accounts();
+            ClaimsDigest digest = new ClaimsDigest();
+            read(accounts.iterator(), digest::add, () -> then.accept(accounts, digest));
+        } catch (IOException e) {
+            LOG.error("listing account JWTs failed", e);
         }
-        return sum;
+    }
+
+    private void read(Iterator<String> accounts, BiConsumer<String, String> each, Runnable done) {
+        try {
+            for (int i = 0; i < ACCOUNTS_PER_TASK && accounts.hasNext(); i++) {
+                String account = accounts.next();
+                resolver.fetch(account).ifPresent(jwt -> each.accept(account, jwt));
+            }
+        } catch (IOException e) {
+            LOG.error("reading account JWTs failed", e);
+            return;
+        }
+        if (accounts.hasNext()) {
+            executor.execute(() -> read(accounts, each, done));
+        } else {
+            done.run();
+        }
     }
 
     /**
-     * Sends all JWTs to somebody whose set differs, one a message, then an empty one.
+     * Sends the JWTs that the asker may lack, one a message, then an empty message. The question holds the asker's digest, or only
+     * the total of it.
      *
      * @param withDeletions whether the asker understands deletions
      */
     void pack(Question question, boolean withDeletions) {
+        Optional<ClaimsDigest> theirs = ClaimsDigest.decode(question.body());
+        withDigest((accounts, own) -> {
+            boolean sameTotal = Arrays.equals(own.total(), question.body());
+            Predicate<String> differs = account ->
+                    !theirs.map(digest -> digest.agreesOn(account, own)).orElse(sameTotal);
+            read(
+                    accounts.stream().filter(differs).iterator(),
+                    (account, jwt) -> send(question, account + "|" + jwt),
+                    () -> {
+                        if (withDeletions) {
+                            sendDeletions(question, differs);
+                        }
+                        replies.raw(question, EMPTY);
+                    });
+        });
+    }
+
+    private void sendDeletions(Question question, Predicate<String> wanted) {
         try {
-            List<String> lines = new ArrayList<>();
-            byte[] sum = new byte[SHA256_BYTES];
-            for (String account : resolver.accounts()) {
-                Optional<String> jwt = resolver.fetch(account);
-                if (jwt.isPresent()) {
-                    exclusiveOr(sum, jwt.get());
-                    lines.add(account + "|" + jwt.get());
+            resolver.deletions().forEach((account, issuedAt) -> {
+                if (wanted.test(account)) {
+                    send(question, "-" + account + "|" + issuedAt);
                 }
-            }
-            if (withDeletions) {
-                for (Map.Entry<String, Long> gone : resolver.deletions().entrySet()) {
-                    lines.add("-" + gone.getKey() + "|" + gone.getValue());
-                }
-            }
-            if (!Arrays.equals(sum, question.body())) {
-                lines.forEach(line -> replies.raw(question, line.getBytes(StandardCharsets.US_ASCII)));
-            }
-            replies.raw(question, EMPTY);
+            });
         } catch (IOException e) {
-            LOG.error("packing account JWTs failed", e);
+            LOG.error("listing deleted accounts failed", e);
         }
+    }
+
+    private void send(Question question, String line) {
+        replies.raw(question, line.getBytes(StandardCharsets.US_ASCII));
     }
 
     private void receive(Question question) {
@@ -174,28 +209,18 @@ final class ClaimsSync implements ClusterView.Listener {
             return;
         }
         String account = line.substring(0, bar);
+        String jwt = line.substring(bar + 1);
         try {
             if (account.startsWith("-")) {
                 String gone = account.substring(1);
                 if (directory.mergeDeletion(gone, Long.parseLong(line.substring(bar + 1)))) {
                     LOG.info("Account {} was deleted on another node", gone);
                 }
-            } else if (directory.merge(line.substring(bar + 1))) {
+            } else if (!resolver.fetch(account).equals(Optional.of(jwt)) && directory.merge(jwt)) {
                 LOG.info("JWT of account {} taken from another node", account);
             }
         } catch (ClaimsException | IOException | NumberFormatException e) {
             LOG.warn("what another node holds of account {} cannot be used: {}", account, e.getMessage());
-        }
-    }
-
-    private static void exclusiveOr(byte[] sum, String jwt) {
-        try {
-            byte[] one = MessageDigest.getInstance("SHA-256").digest(jwt.getBytes(StandardCharsets.US_ASCII));
-            for (int i = 0; i < sum.length; i++) {
-                sum[i] ^= one[i];
-            }
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 }

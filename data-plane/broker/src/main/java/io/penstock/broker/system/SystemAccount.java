@@ -75,6 +75,8 @@ public final class SystemAccount implements AutoCloseable {
                 ClaimsServices claims =
                         new ClaimsServices(broker, directory, system, server, replies, services, claimsThread);
                 claims.start();
+                ActiveAccounts active = new ActiveAccounts(broker, replies, clock);
+                var _ = system.subscribe(ActiveAccounts.SUBJECT, null, services.target(active::answer, executor));
             }
             broker.addEvents(events);
             if (broker.options().cluster() != null) {

@@ -127,6 +127,8 @@ class TenantIsolationTest {
                 "$SYS.REQ.CLAIMS.UPDATE",
                 "$SYS.REQ.CLAIMS.LIST",
                 "$SYS.REQ.CLAIMS.PACK",
+                "$SYS.REQ.CLAIMS.DIGEST",
+                "$SYS.REQ.ACCOUNTS.ACTIVE",
                 "$SYS.REQ.CLAIMS.DELETE",
                 "$SYS.DEBUG.SUBSCRIBERS",
             })

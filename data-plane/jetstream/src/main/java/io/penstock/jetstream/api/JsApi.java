@@ -96,7 +96,9 @@ public final class JsApi implements ApiHandler {
         } catch (UnknownRequestException e) {
             LOG.debug(
                     "account {} asks for what there is not: {}", call.account().name(), call.subject());
-            call.account().context().shared().countApi(true);
+            if (!call.management()) {
+                call.account().context().shared().countApi(true);
+            }
         } catch (InvalidJsonException e) {
             Responder.error(call, type, JsError.INVALID_JSON.of(e.getMessage()));
         } catch (RuntimeException e) {

@@ -16,9 +16,11 @@ final class ApiSubscriptions {
     /** The queue group of the nodes of a cluster, for what only one of them is to hear. */
     private static final String QUEUE = "_sys_";
 
-    /** What every node of a cluster or region hears: all requests but those for messages, which streams take themselves. */
+    /**
+     * What every node of a cluster or region hears: all requests but those for messages, which streams take themselves.
+     * INFO is last, because a new account's logins wait until every node has subscribed to it.
+     */
     private static final List<String> CLUSTER_REQUESTS = List.of(
-            "INFO",
             "STREAM.>",
             "CONSUMER.CREATE.>",
             "CONSUMER.DURABLE.>",
@@ -36,7 +38,8 @@ final class ApiSubscriptions {
             "CONSUMER.PEER.>",
             "META.>",
             "SERVER.>",
-            "ACCOUNT.>");
+            "ACCOUNT.>",
+            "INFO");
 
     private final AccountContext account;
     private final RequestIntake intake;

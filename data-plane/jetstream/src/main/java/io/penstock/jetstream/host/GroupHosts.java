@@ -202,9 +202,9 @@ public final class GroupHosts {
         }
     }
 
-    /** Sets who hears, on the control loop, that an account's rights have changed. */
-    public void watchAccess(Consumer<HostedAccount> watcher) {
-        accessWatcher = watcher;
+    /** Adds one who hears, on the control loop, that an account's rights have changed. */
+    public synchronized void watchAccess(Consumer<HostedAccount> watcher) {
+        accessWatcher = accessWatcher.andThen(watcher);
     }
 
     public Accounts accounts() {

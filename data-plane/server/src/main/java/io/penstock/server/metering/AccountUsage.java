@@ -27,4 +27,17 @@ record AccountUsage(
                 reading.connections(),
                 storedBytes);
     }
+
+    /** Whether nothing has changed since {@code earlier} but the time for which the same bytes were stored. */
+    boolean onlyStoredSince(AccountUsage earlier) {
+        return earlier.equals(new AccountUsage(
+                inBytes,
+                inMessages,
+                outBytes,
+                outMessages,
+                earlier.storageByteSeconds,
+                connectionSeconds,
+                connections,
+                storedBytes));
+    }
 }

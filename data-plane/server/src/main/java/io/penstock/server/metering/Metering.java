@@ -220,6 +220,7 @@ public final class Metering implements AutoCloseable {
 
     private void lastRound(long deadlineNanos) {
         sample();
+        book.includeQuiet();
         while (!send(Duration.ofNanos(Math.max(deadlineNanos - System.nanoTime(), RETRY_PAUSE.toNanos())))) {
             if (System.nanoTime() - deadlineNanos >= 0 || Thread.currentThread().isInterrupted()) {
                 return;

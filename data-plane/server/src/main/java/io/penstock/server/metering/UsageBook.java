@@ -16,6 +16,10 @@ import java.util.Map;
  */
 final class UsageBook {
     static final int ACCOUNTS_PER_REPORT = 500;
+    /** An account that only keeps its stored bytes is reported once in so many rounds. */
+    static final int QUIET_ROUNDS = 12;
+
+    private static final long HOUR_MILLIS = 3_600_000;
 
     private static final class Entry {
         private final String account;
@@ -25,6 +29,8 @@ final class UsageBook {
         private AccountUsage usage = AccountUsage.NONE;
 
         /** Whether the usage changed after the last acknowledgement. */
+        private boolean changed;
+        /** Whether the change is to be reported now. */
         private boolean waiting;
 
         private long from;
@@ -38,13 +44,14 @@ final class UsageBook {
             this.from = since;
         }
 
-        void add(long time, MeterReading growth, Stored stored) {
+        void add(long time, MeterReading growth, Stored stored, boolean due) {
             reading = reading.withoutConnections().plus(growth);
             storageByteNanos = storageByteNanos.add(stored.byteNanos());
             AccountUsage now = AccountUsage.of(reading, storageByteNanos, stored.bytes());
-            waiting |= !now.equals(usage);
+            changed |= !now.equals(usage);
+            waiting |= changed && (due || !now.onlyStoredSince(usage));
             usage = now;
-            if (!waiting) {
+            if (!changed) {
                 from = time;
             }
         }
@@ -54,6 +61,7 @@ final class UsageBook {
     private final Map<String, Entry> entries = new HashMap<>();
     private long sampled;
     private long sequence;
+    private long round;
 
     UsageBook(Boot boot) {
         this.boot = boot;
@@ -67,12 +75,23 @@ final class UsageBook {
     void add(long time, Map<String, MeterReading> growth, Map<String, Stored> storage) {
         growth.keySet().forEach(this::open);
         storage.keySet().forEach(this::open);
+        // Billing counts by the hour, and closes a month soon after its last hour.
+        boolean newHour = time / HOUR_MILLIS != sampled / HOUR_MILLIS;
+        round++;
         entries.forEach((account, entry) -> entry.add(
-                time, growth.getOrDefault(account, MeterReading.ZERO), storage.getOrDefault(account, Stored.NONE)));
+                time,
+                growth.getOrDefault(account, MeterReading.ZERO),
+                storage.getOrDefault(account, Stored.NONE),
+                newHour || (account.hashCode() + round) % QUIET_ROUNDS == 0));
         entries.values()
                 .removeIf(entry ->
-                        !entry.waiting && !growth.containsKey(entry.account) && !storage.containsKey(entry.account));
+                        !entry.changed && !growth.containsKey(entry.account) && !storage.containsKey(entry.account));
         sampled = time;
+    }
+
+    /** Has the next reports include the quiet accounts too. */
+    void includeQuiet() {
+        entries.values().forEach(entry -> entry.waiting = entry.changed);
     }
 
     private void open(String account) {
@@ -102,6 +121,7 @@ final class UsageBook {
         for (Line line : report.lines()) {
             Entry entry = entries.get(line.account());
             entry.waiting = false;
+            entry.changed = false;
             entry.from = report.time();
         }
     }

@@ -58,6 +58,41 @@ class UsageBookTest {
         assertThat(line.since()).isEqualTo(1_000);
     }
 
+    private void store(long time, long bytes) {
+        book.add(time, Map.of(), Map.of("A", new Stored(bytes, BigInteger.valueOf(bytes * 5_000_000_000L))));
+    }
+
+    @Test
+    void reportsUnchangedStorageOnceInTwelveRoundsAndLosesNoneOfIt() {
+        store(5_000, 10);
+        acknowledge();
+        long reported = 5_000;
+        int reports = 0;
+        for (long time = 10_000; time < 10_000 + 3 * UsageBook.QUIET_ROUNDS * 5_000; time += 5_000) {
+            store(time, 10);
+            if (book.waiting() > 0) {
+                Line line = acknowledge();
+                assertThat(line.from()).isEqualTo(reported);
+                assertThat(line.usage().storageByteSeconds()).isEqualTo(time / 100);
+                reported = time;
+                reports++;
+            }
+        }
+        assertThat(reports).isEqualTo(3);
+    }
+
+    @Test
+    void reportsUnchangedStorageAtTheFullHourAndAtTheEnd() {
+        store(3_595_000, 10);
+        acknowledge();
+        store(3_600_000, 10);
+        assertThat(acknowledge().usage().storageByteSeconds()).isEqualTo(100);
+        store(3_605_000, 10);
+        assertThat(book.next()).isNull();
+        book.includeQuiet();
+        assertThat(acknowledge().usage().storageByteSeconds()).isEqualTo(150);
+    }
+
     @Test
     void carriesTheCountsOfFailedReportsInTheNext() {
         egress(5_000, 10);

@@ -130,7 +130,9 @@ public final class Responder {
         if (call.isPart()) {
             return;
         }
-        call.account().context().shared().countApi(error != null);
+        if (!call.management()) {
+            call.account().context().shared().countApi(error != null);
+        }
         GroupHost host = call.account().host();
         host.options().latencies().apiRequest().record(host.loop().steady() - call.heard());
         call.account().advisories().audit(call.subject(), call.body(), call.origin(), bytes);

@@ -9,6 +9,7 @@ import io.penstock.jetstream.cluster.meta.SoloNames;
 import io.penstock.jetstream.cluster.rpc.NodeStatus;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.quota.QuotaKey;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -65,6 +66,45 @@ public final class GroupUsage {
                 reports.put(group, new Report(contents, new ConcurrentHashMap<>(), control.steady(), null));
             }
         });
+    }
+
+    /** Takes a report that lists only the accounts whose usage differs from an earlier, full one. */
+    public void reportChanges(Map<String, NodeStatus.Contents> base, Map<String, NodeStatus.Contents> changes) {
+        assert control.inLoop();
+        changes.forEach((group, changed) -> {
+            if (!lost.contains(group)) {
+                NodeStatus.Contents before = new NodeStatus.Contents(usageIn(base, group), changed.haConsumers());
+                reports.put(
+                        group, new Report(before, new ConcurrentHashMap<>(changed.usage()), control.steady(), null));
+            }
+        });
+    }
+
+    /** The input of {@link #reportChanges}. An account that has left a group is listed without usage. */
+    public static Map<String, NodeStatus.Contents> changes(
+            Map<String, NodeStatus.Contents> base, Map<String, NodeStatus.Contents> led) {
+        Map<String, NodeStatus.Contents> changes = new HashMap<>();
+        led.forEach((group, contents) -> {
+            Map<String, Map<Integer, NodeStatus.Usage>> before = usageIn(base, group);
+            Map<String, Map<Integer, NodeStatus.Usage>> changed = new HashMap<>();
+            contents.usage().forEach((account, usage) -> {
+                if (!usage.equals(before.get(account))) {
+                    changed.put(account, usage);
+                }
+            });
+            for (String account : before.keySet()) {
+                if (!contents.usage().containsKey(account)) {
+                    changed.put(account, Map.of());
+                }
+            }
+            changes.put(group, new NodeStatus.Contents(changed, contents.haConsumers()));
+        });
+        return changes;
+    }
+
+    private static Map<String, Map<Integer, NodeStatus.Usage>> usageIn(
+            Map<String, NodeStatus.Contents> led, String group) {
+        return led.containsKey(group) ? led.get(group).usage() : Map.of();
     }
 
     /** Takes what a node reports of one account in the groups it leads. */

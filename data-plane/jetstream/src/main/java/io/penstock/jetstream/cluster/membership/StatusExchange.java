@@ -1,7 +1,7 @@
 package io.penstock.jetstream.cluster.membership;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.jetstream.account.Account;
+import io.penstock.consensus.link.VersionRange;
 import io.penstock.jetstream.cluster.hosting.ContentsMeter;
 import io.penstock.jetstream.cluster.hosting.GroupUsage;
 import io.penstock.jetstream.cluster.hosting.NodeContents;
@@ -11,21 +11,26 @@ import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.host.GroupHosts;
-import io.penstock.jetstream.loop.Slices;
-import java.util.ArrayList;
+import io.penstock.jetstream.host.HostedAccount;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /** Sends this node's {@link NodeStatus} to the others, and keeps the latest of each node. Owned by the control loop. */
 public final class StatusExchange {
     /** A node that is silent for so long bounds no account's memory any more. */
     private static final long SILENT_NANOS = 3_000_000_000L;
 
+    /** Updates grow with every account that changes, so a full status starts them anew after this time. */
+    private static final long FULL_EVERY_NANOS = 60_000_000_000L;
+
     private record Heard(NodeStatus status, long at) {}
+
+    /** The usage in a full status, and when its sender made it. */
+    private record Base(long id, Map<String, NodeStatus.Contents> groups) {}
 
     private final GroupHosts hosts;
     private final String incarnation;
@@ -38,10 +43,13 @@ public final class StatusExchange {
     private final JetStreamOptions options;
     private final Map<String, Heard> latest = new HashMap<>();
 
-    /** The accounts in use here, as last listed. */
-    private List<String> accounts = List.of();
-
-    private boolean listing;
+    private final Map<String, Base> peerBases = new HashMap<>();
+    /** The accounts in use here. */
+    private final Set<String> accounts = new LinkedHashSet<>();
+    /** Those of them that the last full status did not list. */
+    private final Set<String> newAccounts = new LinkedHashSet<>();
+    /** Null when the next status must be full. */
+    private Base base;
 
     public StatusExchange(
             GroupHosts hosts,
@@ -60,16 +68,39 @@ public final class StatusExchange {
         this.loader = loader;
         this.loop = hosts.control().loop();
         this.options = hosts.control().options();
+        hosts.watchAccess(this::accessChanged);
         rpc.onNotice(NodeStatus.class, this::received);
+        rpc.onNotice(PeerRequest.StatusUpdate.class, this::updated);
+        rpc.onNotice(PeerRequest.FullStatusWanted.class, (peer, wanted) -> base = null);
+        rpc.onNotice(PeerRequest.AccountsEnabled.class, (peer, enabled) -> loader.usedElsewhere(enabled.accounts()));
         rpc.onRequest(
                 PeerRequest.Status.class,
-                (peer, request, reply) -> meter.measure(contents -> reply.accept(own(contents))));
+                (peer, request, reply) ->
+                        meter.measure(contents -> reply.accept(own(contents, accounts, led(contents)))));
     }
 
     /** Takes the status of a peer. */
     public void received(String peer, NodeStatus status) {
-        Heard before = latest.put(peer, new Heard(status, loop.steady()));
         usage.report(status.groups());
+        keep(peer, status);
+    }
+
+    private void updated(String peer, PeerRequest.StatusUpdate update) {
+        NodeStatus status = update.status();
+        Base known = peerBases.get(peer);
+        if (update.full()) {
+            peerBases.put(peer, new Base(update.base(), status.groups()));
+            usage.report(status.groups());
+        } else if (known != null && known.id() == update.base()) {
+            usage.reportChanges(known.groups(), status.groups());
+        } else {
+            rpc.tell(peer, new PeerRequest.FullStatusWanted());
+        }
+        keep(peer, status);
+    }
+
+    private void keep(String peer, NodeStatus status) {
+        Heard before = latest.put(peer, new Heard(status, loop.steady()));
         if (before == null || !before.status().accounts().equals(status.accounts())) {
             loader.usedElsewhere(status.accounts());
         }
@@ -95,29 +126,35 @@ public final class StatusExchange {
         if (meter.scanning()) {
             sendLatest();
         } else {
-            meter.measure(contents -> usage.report(send(contents).groups()));
+            meter.measure(contents -> {
+                send(contents);
+                usage.report(led(contents));
+            });
         }
     }
 
-    /** Sends the status early when accounts have come into use or gone. */
-    public void publishAccountChanges() {
-        if (listing) {
-            return;
+    /** The account's first login waits for the other nodes, so they are told at once. */
+    private void accessChanged(HostedAccount account) {
+        if (account.client() == null) {
+            accounts.remove(account.name());
+            newAccounts.remove(account.name());
+        } else if (accounts.add(account.name())) {
+            newAccounts.add(account.name());
+            if (peersTakeUpdates()) {
+                rpc.tellAll(new PeerRequest.AccountsEnabled(List.of(account.name())));
+            }
         }
-        listing = true;
-        List<String> used = new ArrayList<>();
-        Consumer<Account> addIfUsed = account -> {
-            if (account.access().client() != null) {
-                used.add(account.name());
-            }
-        };
-        Slices.forEach(loop, hosts.accounts().all().iterator(), addIfUsed, () -> {
-            listing = false;
-            if (!used.equals(accounts)) {
-                accounts = List.copyOf(used);
-                sendLatest();
-            }
-        });
+    }
+
+    /** Sends the status early when accounts have come into use and a peer can learn of them in no other way. */
+    public void publishAccountChanges() {
+        if (!newAccounts.isEmpty() && !peersTakeUpdates()) {
+            sendLatest();
+        }
+    }
+
+    private boolean peersTakeUpdates() {
+        return rpc.linked().stream().allMatch(peer -> rpc.version(peer) >= VersionRange.BALANCING);
     }
 
     private void sendLatest() {
@@ -126,14 +163,32 @@ public final class StatusExchange {
         }
     }
 
-    private NodeStatus send(NodeContents contents) {
-        NodeStatus status = own(contents);
+    private void send(NodeContents contents) {
+        Map<String, NodeStatus.Contents> led = led(contents);
+        boolean updates = peersTakeUpdates();
+        boolean full = !updates || base == null || loop.steady() - base.id() >= FULL_EVERY_NANOS;
+        NodeStatus status = full
+                ? own(contents, accounts, led)
+                : own(contents, newAccounts, GroupUsage.changes(base.groups(), led));
+        if (full) {
+            base = updates ? new Base(loop.steady(), led) : null;
+            newAccounts.clear();
+        }
         latest.put(options.serverName(), new Heard(status, loop.steady()));
-        rpc.tellAll(status);
-        return status;
+        rpc.tellAll(updates ? new PeerRequest.StatusUpdate(base.id(), full, status) : status);
     }
 
-    /** The latest status of a node, this one too; null when there is none yet. */
+    /** A group may have changed its leader since the scan, and only the leader reports it. */
+    private Map<String, NodeStatus.Contents> led(NodeContents contents) {
+        Map<String, NodeStatus.Contents> led = new HashMap<>(contents.led());
+        led.keySet().removeIf(group -> !hosts.groups().leads(group));
+        return led;
+    }
+
+    /**
+     * The latest status of a node, this one too; null when there is none yet. Its accounts and their usage may be incomplete:
+     * {@link GroupUsage} has those.
+     */
     public NodeStatus of(String node) {
         Heard heard = latest.get(node);
         return heard == null ? null : heard.status();
@@ -145,13 +200,10 @@ public final class StatusExchange {
         return heard == null ? Long.MAX_VALUE : loop.steady() - heard.at();
     }
 
-    private NodeStatus own(NodeContents contents) {
+    private NodeStatus own(NodeContents contents, Set<String> listed, Map<String, NodeStatus.Contents> led) {
         NodeContents.Totals totals = contents.totals();
         long capacity = limit(options.maxStorage());
         long memoryCapacity = limit(options.maxMemory());
-        // A group may have changed its leader since the scan, and only the leader reports it.
-        Map<String, NodeStatus.Contents> led = new HashMap<>(contents.led());
-        led.keySet().removeIf(group -> !hosts.groups().leads(group));
         return new NodeStatus(
                 options.serverName(),
                 incarnation,
@@ -161,7 +213,7 @@ public final class StatusExchange {
                 memoryCapacity,
                 totals.haAssets(),
                 totals.streams(),
-                accounts,
+                List.copyOf(listed),
                 led,
                 contents.leaderships().stream()
                         .filter(group -> hosts.groups().leads(group.group()))

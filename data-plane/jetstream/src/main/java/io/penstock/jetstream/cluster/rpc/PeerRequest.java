@@ -17,7 +17,17 @@ import java.util.Map;
 public sealed interface PeerRequest<R> {
     /** A request whose reply says nothing. */
     sealed interface Notice extends PeerRequest<Empty>
-            permits Found, Join, Removed, Lost, Cleared, Moved, Transfer, NodeStatus {}
+            permits Found,
+                    Join,
+                    Removed,
+                    Lost,
+                    Cleared,
+                    Moved,
+                    Transfer,
+                    NodeStatus,
+                    StatusUpdate,
+                    FullStatusWanted,
+                    AccountsEnabled {}
 
     /** The reply to a {@link Notice}. */
     record Empty() {}
@@ -89,6 +99,20 @@ public sealed interface PeerRequest<R> {
 
     /** The balancer asks for a node's load. */
     record Load() implements PeerRequest<NodeLoad> {}
+
+    /**
+     * A node's status. Unless it is full, it lists only the accounts and usage that differ from the last full one, so a lost
+     * update needs no repeat.
+     *
+     * @param base identifies the last full status, which may be this one
+     */
+    record StatusUpdate(long base, boolean full, NodeStatus status) implements Notice {}
+
+    /** The sender lacks the base of the receiver's updates. */
+    record FullStatusWanted() implements Notice {}
+
+    /** These accounts have just come into use on the sender. */
+    record AccountsEnabled(List<String> accounts) implements Notice {}
 
     /** Asks what one account uses in the groups that the receiver leads. */
     record AccountUsage(String account) implements PeerRequest<AccountUsageReply> {}

@@ -251,6 +251,7 @@ public final class PeerRpc {
     private static boolean isLarge(Object message) {
         return switch (message) {
             case NodeStatus status -> status.entries() > LARGE_ENTRIES;
+            case PeerRequest.StatusUpdate update -> isLarge(update.status());
             case PeerRequest.QuotaCountReply count ->
                 count.led().size() + count.followed().size() > LARGE_ENTRIES;
             case NodeLoad load ->

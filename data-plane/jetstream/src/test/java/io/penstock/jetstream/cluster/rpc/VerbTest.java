@@ -86,6 +86,11 @@ class VerbTest {
         request(status(0), "{'ask':'status'," + STATUS_FIELDS + "}");
         request(status(4, "A"), "{'ask':'status'," + STATUS_FIELDS + ",'loops':4,'memory_bound':['A']}");
         request(new PeerRequest.Load(), "{'ask':'load?'}");
+        request(
+                new PeerRequest.StatusUpdate(7, true, status(0)),
+                "{'ask':'status-update','base':7,'full':true,'status':{" + STATUS_FIELDS + "}}");
+        request(new PeerRequest.FullStatusWanted(), "{'ask':'full-status'}");
+        request(new PeerRequest.AccountsEnabled(List.of("A")), "{'ask':'accounts','accounts':['A']}");
         request(new PeerRequest.Status(), "{'ask':'status?'}");
         request(
                 new PeerRequest.QuotaCount("A", QuotaKey.Resource.STORAGE, 3, true),
