@@ -68,6 +68,22 @@ class RealHistoryTest extends ApiTest {
     }
 
     @Test
+    void aNewAccountTakesAStreamAtOnceAndItsSamplesCountAsNoApiCalls() {
+        String id = api.post("/v1/projects/" + tenant.project() + "/accounts", Map.of("name", "new"))
+                .text("id");
+
+        assertThat(api.post("/v1/accounts/" + id + "/streams", Map.of("name", "FIRST"))
+                        .status())
+                .isEqualTo(201);
+        assertThat(bean(Samples.class)
+                        .fresh(tenant.org(), id)
+                        .usage()
+                        .at("/api/total")
+                        .asLong(-1))
+                .isZero();
+    }
+
+    @Test
     void everyListAndPageGivesTheSameVerdict() throws Exception {
         String consumers = account + "/streams/JOBS/consumers";
         api.post(consumers, Map.of("name", "late", "filter_subjects", List.of("jobs.b", "jobs.c")));
@@ -127,6 +143,7 @@ class RealHistoryTest extends ApiTest {
                 .connectedAccounts(
                         new AccountService.Reason(
                                 "test", "read", UUID.randomUUID().toString()),
-                        time);
+                        time)
+                .accountIds();
     }
 }

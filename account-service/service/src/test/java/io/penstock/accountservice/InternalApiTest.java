@@ -16,6 +16,7 @@ import io.quarkus.test.junit.QuarkusTest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -292,7 +293,7 @@ class InternalApiTest {
     }
 
     @Test
-    void issuingIsLimitedPerAccount() {
+    void theServicesOwnCredentialsAreLimitedApartFromTheTenants() {
         group("worker");
         Answer last = null;
         for (int i = 0; i < 40; i++) {
@@ -305,6 +306,15 @@ class InternalApiTest {
         assertThat(last).isNotNull();
         assertThat(last.text("code")).isEqualTo("rate_limited");
         assertThat(last.body().path("retry_after").asLong()).isPositive();
+
+        List<Integer> statuses = new ArrayList<>();
+        while (statuses.size() < 200 && !statuses.contains(429)) {
+            statuses.add(controlPlane
+                    .post(groupPath("worker") + "/issue", Wishes.issue(id(), "w1", null))
+                    .status());
+        }
+        assertThat(statuses.subList(0, 30)).containsOnly(201);
+        assertThat(statuses).endsWith(429);
     }
 
     @Test

@@ -142,7 +142,7 @@ public class AccountPool implements PooledAccounts {
                             row.publicKey,
                             row.deletedAt != null,
                             share,
-                            share.above(own(row)));
+                            share.above(row.held == null ? share : own(row)));
                 })
                 .toList();
     }

@@ -3,10 +3,13 @@ package io.penstock.controlplane.account;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.Query;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** Accounts that the reconciler must look at. One row an account, however many changes wait. */
 @ApplicationScoped
@@ -48,19 +51,42 @@ public class SyncQueue {
         return generation.longValue();
     }
 
-    public List<Task> take(int most) {
+    /** Which of the due tasks is taken. */
+    public enum Order {
+        OLDEST,
+        NEWEST
+    }
+
+    public Optional<Task> take(Order order) {
+        return lease(order == Order.OLDEST ? "order by due_at" : "order by due_at desc", query -> query);
+    }
+
+    /** This account's task, if it is due and no worker has it. */
+    public Optional<Task> take(String accountId) {
+        return lease("and account_id = ?3", query -> query.setParameter(3, accountId));
+    }
+
+    private Optional<Task> lease(String choice, UnaryOperator<Query> bind) {
         Instant lease = clock.instant().plus(LEASE);
-        List<?> rows = database.createNativeQuery("update sync_task set due_at = ?2 where account_id in"
-                        + " (select account_id from sync_task where due_at <= ?1 order by due_at limit ?3 for update skip locked)"
-                        + " returning account_id, org_id, attempts")
+        List<?> rows = bind.apply(database.createNativeQuery(
+                        "with due as materialized (select account_id from sync_task where due_at <= ?1 " + choice
+                                + " limit 1 for update skip locked) update sync_task t set due_at = ?2 from due"
+                                + " where t.account_id = due.account_id returning t.account_id, t.org_id, t.attempts"))
                 .setParameter(1, clock.instant())
                 .setParameter(2, lease)
-                .setParameter(3, most)
                 .getResultList();
         return rows.stream()
                 .map(row -> (Object[]) row)
                 .map(row -> new Task((String) row[0], (String) row[1], ((Number) row[2]).intValue(), lease))
-                .toList();
+                .findFirst();
+    }
+
+    /** The organisation of an account that has a task. */
+    public Optional<String> organizationOf(String accountId) {
+        List<?> rows = database.createNativeQuery("select org_id from sync_task where account_id = ?1")
+                .setParameter(1, accountId)
+                .getResultList();
+        return rows.stream().map(String.class::cast).findFirst();
     }
 
     /** Unless a change came while we worked, which has set another due time. */

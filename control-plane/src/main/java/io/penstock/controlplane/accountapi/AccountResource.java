@@ -118,6 +118,9 @@ public class AccountResource {
     Holds holds;
 
     @Inject
+    CreationQueue creations;
+
+    @Inject
     Regions regions;
 
     @Inject
@@ -275,8 +278,10 @@ public class AccountResource {
         AccountCreate form = bodies.read(body, AccountCreate.class);
         changes.validate(form.defaultPermissions(), form.mappings());
         holds.release(request.principal(), project);
-        return commands.create(
-                project, dryRun, body, "/v1/accounts/", scope -> Outcome.created(make(scope, project, form)));
+        return creations.run(
+                project,
+                () -> commands.create(
+                        project, dryRun, body, "/v1/accounts/", scope -> Outcome.created(make(scope, project, form))));
     }
 
     private Account make(Scope scope, String project, AccountCreate form) {

@@ -137,7 +137,8 @@ public interface AccountService {
         }
     }
 
-    AccountStatus putAccount(Reason why, String accountId, AccountSpec spec);
+    /** With {@code groupsFollow}, a new account's first push waits for its first group. */
+    AccountStatus putAccount(Reason why, String accountId, AccountSpec spec, boolean groupsFollow);
 
     AccountStatus getAccount(Reason why, String accountId);
 
@@ -175,7 +176,10 @@ public interface AccountService {
     void acknowledgeClientChanges(Reason why, List<String> ids);
 
     /** The ids of the accounts to which a client connected at or after this time. */
-    List<String> connectedAccounts(Reason why, Instant since);
+    ConnectedAccounts connectedAccounts(Reason why, Instant since);
+
+    /** @param coversTraffic whether the list also has every account whose clients sent or received a message, or left */
+    record ConnectedAccounts(List<String> accountIds, boolean coversTraffic) {}
 
     /** A region as account-service sees it, with the accounts whose latest claims it has not confirmed. */
     record RegionStatus(String name, boolean connected, int nodes, List<String> accountsBehind) {}

@@ -73,15 +73,17 @@ public interface AccountServiceApi {
 
     record Acknowledgement(List<String> ids) {}
 
-    record ConnectedAccounts(List<String> accountIds) {}
-
     record RegionList(List<AccountService.RegionStatus> regions) {}
 
     record Nodes(List<JsonNode> nodes) {}
 
     @PUT
     @Path("/accounts/{account}")
-    Uni<AccountStatus> putAccount(@NotBody Reason why, @PathParam("account") String account, AccountSpec spec);
+    Uni<AccountStatus> putAccount(
+            @NotBody Reason why,
+            @PathParam("account") String account,
+            @QueryParam("groups_follow") boolean groupsFollow,
+            AccountSpec spec);
 
     @GET
     @Path("/accounts/{account}")
@@ -155,7 +157,8 @@ public interface AccountServiceApi {
 
     @GET
     @Path("/connected-accounts")
-    Uni<ConnectedAccounts> connectedAccounts(@NotBody Reason why, @QueryParam("since") long since);
+    Uni<AccountService.ConnectedAccounts> connectedAccounts(
+            @NotBody Reason why, @QueryParam("since") long since, @QueryParam("traffic") boolean traffic);
 
     @GET
     @Path("/regions")

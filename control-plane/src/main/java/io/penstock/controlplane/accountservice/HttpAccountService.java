@@ -72,8 +72,8 @@ public class HttpAccountService implements AccountService {
     }
 
     @Override
-    public AccountStatus putAccount(Reason why, String accountId, AccountSpec spec) {
-        return await(why, api.putAccount(why, accountId, spec));
+    public AccountStatus putAccount(Reason why, String accountId, AccountSpec spec, boolean groupsFollow) {
+        return await(why, api.putAccount(why, accountId, groupsFollow, spec));
     }
 
     @Override
@@ -177,8 +177,8 @@ public class HttpAccountService implements AccountService {
     }
 
     @Override
-    public List<String> connectedAccounts(Reason why, Instant since) {
-        return await(why, api.connectedAccounts(why, since.getEpochSecond())).accountIds();
+    public ConnectedAccounts connectedAccounts(Reason why, Instant since) {
+        return await(why, api.connectedAccounts(why, since.getEpochSecond(), true));
     }
 
     @Override

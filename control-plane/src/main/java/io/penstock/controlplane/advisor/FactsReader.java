@@ -56,7 +56,7 @@ class FactsReader {
         this.sites = sites;
     }
 
-    private record Rows(boolean production, List<Facts.Credential> credentials, boolean anyQuiet) {}
+    private record Rows(boolean anySite, boolean production, List<Facts.Credential> credentials, boolean anyQuiet) {}
 
     Facts read(String orgId, Sample sample) {
         String account = sample.accountId();
@@ -73,10 +73,12 @@ class FactsReader {
                 replicas.most(),
                 rows.credentials(),
                 keys,
-                ifTold(() -> sites.read(orgId, account).stream()
-                        .map(site ->
-                                new Facts.Site(site.id(), site.name(), site.reconnects(), site.lastDisconnectReason()))
-                        .toList()));
+                !rows.anySite()
+                        ? Optional.of(List.of())
+                        : ifTold(() -> sites.read(orgId, account).stream()
+                                .map(site -> new Facts.Site(
+                                        site.id(), site.name(), site.reconnects(), site.lastDisconnectReason()))
+                                .toList()));
     }
 
     /** The nodes and the ledger are asked only when a credential is halfway to being unused. */
@@ -88,6 +90,7 @@ class FactsReader {
         List<Facts.Credential> credentials =
                 credentials(sample.accountId(), sample.time().minus(thresholds.expiringWithin()));
         return new Rows(
+                sites.any(sample.accountId()),
                 projects.findById(accounts.any(scope, sample.accountId()).projectId)
                         .isProduction(),
                 credentials,

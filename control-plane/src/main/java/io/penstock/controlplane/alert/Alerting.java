@@ -5,9 +5,7 @@ import io.penstock.controlplane.account.AccountViews;
 import io.penstock.controlplane.advisor.Reviewed;
 import io.penstock.controlplane.advisor.StoredJson;
 import io.penstock.controlplane.advisor.Target;
-import io.penstock.controlplane.history.Sampled;
 import io.penstock.controlplane.history.Samples;
-import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Ids;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
@@ -34,7 +32,7 @@ class Alerting {
     private final StoredJson json;
     private final Ids ids;
     private final Clock clock;
-    private final Tenancy tenancy;
+
     private final Samples samples;
 
     Alerting(
@@ -47,9 +45,8 @@ class Alerting {
             StoredJson json,
             Ids ids,
             Clock clock,
-            Tenancy tenancy,
             Samples samples) {
-        this.tenancy = tenancy;
+
         this.samples = samples;
         this.rules = rules;
         this.alerts = alerts;
@@ -62,20 +59,14 @@ class Alerting {
         this.clock = clock;
     }
 
-    /** An idle account is sampled rarely, which would make its alerts late. */
-    void keepAwake(@Observes Sampled event) {
-        String account = event.sample().accountId();
-        if (tenancy.runAs(event.orgId(), _ -> rules.count("accountId = ?1 and enabled", account)) > 0) {
-            samples.wake(event.orgId(), account);
-        }
-    }
-
     void reviewed(@Observes Reviewed event) {
         AccountEntity account = event.account();
         List<RuleEntity> enabled = rules.list("accountId = ?1 and enabled order by id", account.id);
         if (enabled.isEmpty()) {
             return;
         }
+        // An idle account is sampled rarely, which would make its alerts late.
+        samples.wakeInTransaction(account.id);
         Condition.Seen seen = Condition.Seen.of(
                 event.sample(), event.entries(), accounts.limits(account).connections());
         Map<String, List<AlertEntity>> open =

@@ -30,7 +30,7 @@ public interface Broker {
     /** Every node that answers now; empty when the broker does not tell. Not for tenants' eyes as it is. */
     List<Node> nodes(String accountId);
 
-    /** Closes the account's connection once the calls that use it have ended. The next call opens a new one. */
+    /** Closes the account's connection once the calls that use it have ended. The next call opens one with a new credential. */
     default void release(String accountId) {}
 
     /** Version of the node that was connected to last. */

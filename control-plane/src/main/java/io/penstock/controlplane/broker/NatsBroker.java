@@ -24,15 +24,17 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -40,18 +42,15 @@ import java.util.function.Function;
 import org.jboss.logging.Logger;
 
 /**
- * One connection an account, with a credential of ten minutes that account-service gives for this purpose. A connection is replaced
- * before its credential ends or when its node is silent for 6 to 8 s, and closed when it was idle for two minutes. Thread-safe.
+ * Calls an account over a pooled connection, with a credential of ten minutes that account-service gives for this purpose. A
+ * connection is replaced when its node is silent for 6 to 8 s. All connections run on virtual threads. Thread-safe.
  */
 @ApplicationScoped
 public class NatsBroker implements Broker {
     private static final Logger LOG = Logger.getLogger(NatsBroker.class);
     private static final int CREDENTIAL_SECONDS = 600;
-    private static final Duration RENEW_BEFORE = Duration.ofSeconds(60);
-    /** While the broker cannot be reached, each call tries again; account-service is not asked anew for each. */
-    private static final Duration CREDENTIAL_KEPT = Duration.ofSeconds(20);
-
-    private static final Duration IDLE = Duration.ofMinutes(2);
+    private static final int BUFFER_BYTES = 16 * 1024;
+    private static final int TIMER_THREADS = 4;
     private static final Duration CONNECT = Duration.ofSeconds(3);
     private static final Duration ANSWER = Duration.ofSeconds(5);
     /** A host that vanishes closes no connection; by the client's default it would be missed after six minutes. */
@@ -79,25 +78,32 @@ public class NatsBroker implements Broker {
     @Inject
     OutgoingTls tls;
 
+    @Inject
+    FirstSync firstSync;
+
     /**
      * The broker hides requests with a reply subject of this prefix, and their answers, from the tenant's clients. It refuses the
      * prefix from any but a management connection.
      */
     String inboxPrefix = "_INBOX._penstock.";
 
-    private final Map<String, Lane> lanes = new ConcurrentHashMap<>();
+    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
+            Thread.ofVirtual().name("nats-", 0).factory());
+    private final ScheduledExecutorService timers = timers();
+    private final ConnectionPool pool = new ConnectionPool(
+            this::credential,
+            (account, credential) -> connect(account, credential, new Options.Builder()),
+            threads,
+            () -> clock.instant());
     private final ObjectMapper json = new ObjectMapper();
     private volatile String version;
 
-    /** What belongs to one account. Guarded by itself, so that accounts do not wait for each other. */
-    private static final class Lane {
-        private volatile SharedConnection connection;
-        /** Not used for a connection yet; null when it was. */
-        private ManagementCredential unused;
-
-        private Instant unusedUntil = Instant.EPOCH;
-        private Instant credentialEnd = Instant.EPOCH;
-        private Instant lastUsed = Instant.EPOCH;
+    private static ScheduledExecutorService timers() {
+        ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(
+                TIMER_THREADS, Thread.ofVirtual().name("nats-timer-", 0).factory());
+        // A cancelled timer would keep its closed connection in memory until it is due.
+        timers.setRemoveOnCancelPolicy(true);
+        return timers;
     }
 
     @Override
@@ -128,14 +134,14 @@ public class NatsBroker implements Broker {
         }
     }
 
-    /** Management connections that are kept for accounts. Does not wait for a lane that is connecting. */
+    /** Management connections that are kept for accounts. */
     long openConnections() {
-        return lanes.values().stream().filter(lane -> lane.connection != null).count();
+        return pool.size();
     }
 
     /** Runs {@code work} on the account's connection, which stays open until it returns. */
     public <T> T withConnection(String accountId, Function<Connection, T> work) {
-        try (SharedConnection shared = connection(accountId)) {
+        try (SharedConnection shared = pool.borrow(accountId)) {
             return work.apply(shared.connection());
         }
     }
@@ -148,19 +154,16 @@ public class NatsBroker implements Broker {
 
     @Override
     public void release(String accountId) {
-        Lane lane = lanes.get(accountId);
-        if (lane != null) {
-            disconnect(lane);
-        }
+        pool.forget(accountId);
     }
 
     /** A connection that takes a message of this size. The account's limit may have been raised since we connected. */
     SharedConnection connectionFor(String accountId, long size) {
-        SharedConnection shared = connection(accountId);
+        SharedConnection shared = pool.borrow(accountId);
         if (size > payloadLimit(shared)) {
             shared.close();
-            disconnect(lanes.get(accountId));
-            shared = connection(accountId);
+            pool.disconnect(accountId);
+            shared = pool.borrow(accountId);
         }
         long limit = payloadLimit(shared);
         if (size > limit) {
@@ -177,13 +180,6 @@ public class NatsBroker implements Broker {
     private static long payloadLimit(SharedConnection shared) {
         long limit = shared.connection().getMaxPayload();
         return limit > 0 ? limit : Long.MAX_VALUE;
-    }
-
-    private static void disconnect(Lane lane) {
-        synchronized (lane) {
-            close(lane.connection);
-            lane.connection = null;
-        }
     }
 
     /** Empty when nobody listens on the subject. */
@@ -217,7 +213,7 @@ public class NatsBroker implements Broker {
 
     @Override
     public Optional<Long> connections(String accountId) {
-        try (SharedConnection shared = connection(accountId)) {
+        try (SharedConnection shared = pool.borrow(accountId)) {
             return Optional.of(count(shared.connection()));
         } catch (RuntimeException | IOException unknown) {
             LOG.debugf("connections of %s are unknown: %s", accountId, unknown.toString());
@@ -245,7 +241,7 @@ public class NatsBroker implements Broker {
 
     @Override
     public List<Node> nodes(String accountId) {
-        try (SharedConnection shared = connection(accountId)) {
+        try (SharedConnection shared = pool.borrow(accountId)) {
             return askNodes(shared.connection()).stream()
                     .map(answer -> answer.path("server"))
                     .filter(server -> server.hasNonNull("name"))
@@ -294,33 +290,10 @@ public class NatsBroker implements Broker {
         return Optional.ofNullable(version);
     }
 
-    /** To be closed by the caller. */
-    private SharedConnection connection(String accountId) {
-        Lane lane = lanes.computeIfAbsent(accountId, id -> new Lane());
-        synchronized (lane) {
-            Instant now = clock.instant();
-            lane.lastUsed = now;
-            boolean usable = lane.connection != null
-                    && lane.connection.connection().getStatus() == Connection.Status.CONNECTED
-                    && now.isBefore(lane.credentialEnd.minus(RENEW_BEFORE));
-            if (usable) {
-                return lane.connection.share();
-            }
-            SharedConnection old = lane.connection;
-            if (lane.unused == null || now.isAfter(lane.unusedUntil)) {
-                lane.unused = credential(accountId);
-                lane.unusedUntil = now.plus(CREDENTIAL_KEPT);
-            }
-            ManagementCredential credential = lane.unused;
-            lane.connection = new SharedConnection(connect(accountId, credential, new Options.Builder()));
-            lane.unused = null;
-            lane.credentialEnd = credential.expiresAt();
-            close(old);
-            return lane.connection.share();
-        }
-    }
-
     private ManagementCredential credential(String accountId) {
+        if (!firstSync.await(accountId)) {
+            throw notSetUp();
+        }
         try {
             return accountService.managementCredential(
                     new AccountService.Reason("system:control-plane", "jetstream.manage", ids.next("req")),
@@ -330,19 +303,28 @@ public class NatsBroker implements Broker {
             if (refused.code() != ErrorCode.DEPENDENCY_FAILED) {
                 throw refused;
             }
-            // A new account is known there with its first synchronisation, which takes a moment.
-            throw ProblemException.of(
-                            ErrorCode.UNAVAILABLE,
-                            "The account is not set up in the broker yet. Try again in a moment.")
-                    .param(UNKNOWN_ACCOUNT, true)
-                    .header("Retry-After", "1");
+            throw notSetUp();
         }
+    }
+
+    private static ProblemException notSetUp() {
+        return ProblemException.of(
+                        ErrorCode.UNAVAILABLE, "The account is not set up in the broker yet. Try again in a moment.")
+                .param(UNKNOWN_ACCOUNT, true)
+                .header("Retry-After", "1");
     }
 
     private Connection connect(String accountId, ManagementCredential credential, Options.Builder builder) {
         List<String> urls = addresses.of(accountId);
         Options options = tls.nats(builder, urls)
                 .noRandomize()
+                .executor(threads)
+                .connectExecutor(threads)
+                .callbackExecutor(threads)
+                .readerExecutor(threads)
+                .writerExecutor(threads)
+                .scheduledExecutor(timers)
+                .bufferSize(BUFFER_BYTES)
                 .authHandler(Nats.staticCredentials(
                         credential.jwt().toCharArray(), credential.seed().toCharArray()))
                 .connectionName("penstock-control-plane")
@@ -373,26 +355,12 @@ public class NatsBroker implements Broker {
 
     @Scheduled(every = "30s", delayed = "30s")
     void closeIdle() {
-        Instant limit = clock.instant().minus(IDLE);
-        lanes.forEach((account, lane) -> {
-            synchronized (lane) {
-                if (lane.connection != null && lane.lastUsed.isBefore(limit)) {
-                    close(lane.connection);
-                    lane.connection = null;
-                }
-            }
-        });
+        pool.closeIdle();
     }
 
     @PreDestroy
     void closeAll() {
-        lanes.values().forEach(NatsBroker::disconnect);
-    }
-
-    private static void close(SharedConnection connection) {
-        if (connection != null) {
-            connection.close();
-        }
+        pool.closeAll();
     }
 
     private static Map<String, List<String>> headers(Headers headers) {

@@ -29,6 +29,11 @@ public class EdgeSiteStates {
     public record State(
             String id, String name, boolean connected, List<Instant> reconnects, String lastDisconnectReason) {}
 
+    /** Runs in its caller's transaction. */
+    public boolean any(String accountId) {
+        return sites.count("accountId", accountId) > 0;
+    }
+
     /** Throws a problem when the account has sites and no node answers. */
     public List<State> read(String orgId, String accountId) {
         List<EdgeSiteEntity> all = tenancy.runAs(orgId, _ -> sites.list("accountId = ?1 order by id", accountId));

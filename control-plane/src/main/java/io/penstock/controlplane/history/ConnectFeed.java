@@ -8,10 +8,9 @@ import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import org.jboss.logging.Logger;
 
-/** Wakes the idle accounts to which a client connected. One call to account-service covers all accounts. */
+/** Wakes the idle accounts that had traffic or a new client. One call to account-service covers all accounts. */
 @ApplicationScoped
 class ConnectFeed {
     private static final Logger LOG = Logger.getLogger(ConnectFeed.class);
@@ -25,6 +24,7 @@ class ConnectFeed {
     private final Clock clock;
     private final Duration interval;
     private volatile Instant since;
+    private volatile boolean coversTraffic;
 
     ConnectFeed(AccountService accountService, SampleQueue queue, Ids ids, HistoryConfig config, Clock clock) {
         this.accountService = accountService;
@@ -40,14 +40,21 @@ class ConnectFeed {
     void round() {
         Instant asked = clock.instant();
         try {
-            List<String> accounts = accountService.connectedAccounts(
+            AccountService.ConnectedAccounts active = accountService.connectedAccounts(
                     new AccountService.Reason("system:history", "connected_accounts.read", ids.next("req")), since);
-            if (!accounts.isEmpty()) {
-                queue.connected(accounts, since, asked.plus(interval));
+            if (!active.accountIds().isEmpty()) {
+                queue.connected(active.accountIds(), since, asked.plus(interval));
             }
             since = asked.minus(OVERLAP);
+            coversTraffic = active.coversTraffic();
         } catch (RuntimeException failed) {
+            coversTraffic = false;
             LOG.debugf("cannot ask who connected, will retry: %s", failed.toString());
         }
+    }
+
+    /** Whether the traffic of a client that is already connected wakes its account. Nodes of earlier releases do not report it. */
+    boolean coversTraffic() {
+        return coversTraffic;
     }
 }

@@ -15,6 +15,7 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.core.Response;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 
 /** The latest samples of a project's accounts, for the tenant's Prometheus. A scrape asks nothing of the broker. */
 @Path("/v1/projects/{project}/openmetrics")
@@ -25,6 +26,7 @@ public class OpenMetricsResource {
     private final ProjectRepository projects;
     private final AccountRepository accounts;
     private final SampleStore store;
+    private final Samples samples;
     private final Clock clock;
 
     private record Scraped(Scope scope, List<AccountEntity> accounts) {}
@@ -35,7 +37,9 @@ public class OpenMetricsResource {
             ProjectRepository projects,
             AccountRepository accounts,
             SampleStore store,
+            Samples samples,
             Clock clock) {
+        this.samples = samples;
         this.request = request;
         this.tenancy = tenancy;
         this.projects = projects;
@@ -58,11 +62,15 @@ public class OpenMetricsResource {
                 scope.rights().allows(Permission.STREAMS_READ, project),
                 scope.rights().allows(Permission.CONSUMERS_READ, project));
         for (AccountEntity account : scraped.accounts()) {
-            exposition.add(
-                    account.id,
-                    account.name,
-                    tenancy.runAs(scope.orgId(), _ -> store.find(account.id)),
-                    clock.instant());
+            Optional<StoredSample> latest = tenancy.runAs(scope.orgId(), _ -> store.find(account.id));
+            exposition.add(account.id, account.name, latest, clock.instant());
+            // The lag of a client that hangs grows without any traffic.
+            if (latest.filter(StoredSample::idle)
+                    .map(idle -> idle.snapshot().account().connections())
+                    .filter(open -> open > 0)
+                    .isPresent()) {
+                samples.wake(scope.orgId(), account.id);
+            }
         }
         return Response.ok(exposition.text(), Exposition.CONTENT_TYPE).build();
     }

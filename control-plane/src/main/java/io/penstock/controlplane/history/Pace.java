@@ -5,8 +5,8 @@ import java.time.Instant;
 
 /** When an account is sampled next. Pure. */
 record Pace(Duration interval, Duration idleInterval) {
-    /** An idle account waits for this fraction of the time that it has been idle. */
-    private static final int IDLE_DIVISOR = 4;
+    /** An idle account waits so many times as long as it has been idle. */
+    private static final int IDLE_FACTOR = 4;
 
     /** A large account waits so many times as long as its sample took, which bounds its share of a worker. */
     private static final int LARGE_FACTOR = 10;
@@ -23,7 +23,7 @@ record Pace(Duration interval, Duration idleInterval) {
     }
 
     Duration planned(Duration shortest, Duration idleFor) {
-        Duration idle = idleFor.dividedBy(IDLE_DIVISOR);
+        Duration idle = idleFor.multipliedBy(IDLE_FACTOR);
         return longer(longer(shortest, interval), idle.compareTo(idleInterval) > 0 ? idleInterval : idle);
     }
 

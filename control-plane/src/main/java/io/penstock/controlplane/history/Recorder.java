@@ -15,6 +15,7 @@ class Recorder {
     private final SampleStore store;
     private final SeriesTable series;
     private final Rollups rollups;
+    private final ConnectFeed feed;
     private final Pace pace;
 
     Recorder(
@@ -23,34 +24,36 @@ class Recorder {
             SampleStore store,
             SeriesTable series,
             Rollups rollups,
+            ConnectFeed feed,
             HistoryConfig config) {
         this.tenancy = tenancy;
         this.queue = queue;
         this.store = store;
         this.series = series;
         this.rollups = rollups;
+        this.feed = feed;
         this.pace = new Pace(config.interval(), config.idleInterval());
     }
 
-    /** Returns the wait until the next sample; empty when the lease was lost and nothing was stored. */
-    Optional<Duration> record(SampleQueue.Task task, Sample sample, Duration took) {
+    /** Returns false when the lease was lost and nothing was stored. */
+    boolean record(SampleQueue.Task task, Optional<StoredSample> stored, Sample sample, Duration took) {
         String account = task.accountId();
         Instant now = sample.time();
-        Optional<StoredSample> stored = tenancy.runAs(task.orgId(), scope -> store.find(account));
-        Step step = Step.of(stored, sample, task.quietUntil());
+
+        Step step = Step.of(stored, sample, task.quietUntil(), feed.coversTraffic());
         boolean large = step.snapshot().large();
         Duration shortest = pace.shortest(large, took);
         Duration wait = pace.planned(shortest, Duration.between(step.idleSince(), now));
         StoredSample next = new StoredSample(step.snapshot(), step.idleSince(), Pace.continuesUntil(now, wait));
         byte[] document = store.encode(step.snapshot());
-        boolean expire = stored.filter(before -> Resolution.TEN_MINUTES
+        boolean expire = stored.filter(before -> !Resolution.TEN_MINUTES
                         .floor(before.snapshot().time())
                         .equals(Resolution.TEN_MINUTES.floor(now)))
-                .isEmpty();
+                .isPresent();
 
         return tenancy.runAs(task.orgId(), scope -> {
             if (!queue.finish(task, new SampleQueue.Next(now.plus(shortest), now.plus(wait), large, 0))) {
-                return Optional.empty();
+                return false;
             }
             store.save(task.orgId(), account, next, document);
             rollups.add(task.orgId(), series.admit(task.orgId(), account, step), step);
@@ -58,7 +61,7 @@ class Recorder {
                 rollups.expire(account, now);
                 series.removeEmpty(account);
             }
-            return Optional.of(wait);
+            return true;
         });
     }
 

@@ -2,7 +2,6 @@ package io.penstock.controlplane.history;
 
 import io.penstock.controlplane.account.AccountEntity;
 import io.penstock.controlplane.account.AccountRepository;
-import io.penstock.controlplane.broker.Broker;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.sample.Sample;
 import io.penstock.controlplane.sample.SampleBounds;
@@ -13,6 +12,7 @@ import jakarta.enterprise.event.Event;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /** Takes one account's sample, stores it and tells the observers of {@link Sampled}. */
@@ -20,15 +20,13 @@ import org.jboss.logging.Logger;
 public class Sampler {
     private static final Logger LOG = Logger.getLogger(Sampler.class);
 
-    /** An account that waits longer than this for its next sample gives up its connection to the broker. */
-    private static final Duration KEEP_CONNECTION = Duration.ofMinutes(2);
-
     private final Tenancy tenancy;
     private final AccountRepository accounts;
     private final SampleQueue queue;
+    private final SampleStore store;
     private final SampleReader reader;
     private final Recorder recorder;
-    private final Broker broker;
+
     private final Event<Sampled> sampled;
     private final Clock clock;
 
@@ -36,17 +34,18 @@ public class Sampler {
             Tenancy tenancy,
             AccountRepository accounts,
             SampleQueue queue,
+            SampleStore store,
             SampleReader reader,
             Recorder recorder,
-            Broker broker,
             Event<Sampled> sampled,
             Clock clock) {
         this.tenancy = tenancy;
         this.accounts = accounts;
         this.queue = queue;
+        this.store = store;
         this.reader = reader;
         this.recorder = recorder;
-        this.broker = broker;
+
         this.sampled = sampled;
         this.clock = clock;
     }
@@ -58,7 +57,8 @@ public class Sampler {
 
     void sample(SampleQueue.Task task, SampleBounds bounds) {
         try {
-            if (isDeleted(task)) {
+            Before before = before(task);
+            if (before.deleted()) {
                 postpone(task, recorder.pace().interval(), recorder.pace().idleInterval(), task.large(), 0);
                 return;
             }
@@ -68,8 +68,9 @@ public class Sampler {
                 postpone(task, Duration.ZERO, Duration.ZERO, true, 0);
                 return;
             }
-            recorder.record(task, sample, Duration.between(sample.time(), clock.instant()))
-                    .ifPresent(wait -> announce(task, sample, wait));
+            if (recorder.record(task, before.sample(), sample, Duration.between(sample.time(), clock.instant()))) {
+                announce(task, sample);
+            }
         } catch (RuntimeException failed) {
             Logger.Level level = failed instanceof ProblemException ? Logger.Level.DEBUG : Logger.Level.WARN;
             LOG.logf(level, failed, "cannot sample %s", task.accountId());
@@ -78,21 +79,20 @@ public class Sampler {
         }
     }
 
-    private void announce(SampleQueue.Task task, Sample sample, Duration wait) {
+    private void announce(SampleQueue.Task task, Sample sample) {
         try {
             sampled.fire(new Sampled(task.orgId(), sample));
         } catch (RuntimeException failed) {
             LOG.warnf(failed, "an observer failed on the sample of %s", task.accountId());
         }
-        if (wait.compareTo(KEEP_CONNECTION) > 0) {
-            broker.release(task.accountId());
-        }
     }
 
-    private boolean isDeleted(SampleQueue.Task task) {
+    private record Before(boolean deleted, Optional<StoredSample> sample) {}
+
+    private Before before(SampleQueue.Task task) {
         return tenancy.runAs(task.orgId(), scope -> {
             AccountEntity account = accounts.findById(task.accountId());
-            return account == null || account.deletedAt != null;
+            return new Before(account == null || account.deletedAt != null, store.find(task.accountId()));
         });
     }
 

@@ -51,6 +51,11 @@ public class Samples {
         wake(orgId, accountId, clock.instant().plus(interval));
     }
 
+    /** As {@link #wake}, in the caller's transaction. */
+    public void wakeInTransaction(String accountId) {
+        queue.wake(accountId, clock.instant().plus(interval));
+    }
+
     /** As {@link #wake}; a large account is also sampled as often as its size allows. */
     public void hurry(String orgId, String accountId) {
         wake(orgId, accountId, Instant.EPOCH);

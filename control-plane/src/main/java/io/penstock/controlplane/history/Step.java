@@ -29,9 +29,10 @@ record Step(Snapshot snapshot, List<Span> spans, Instant idleSince) {
     /**
      * The step from the stored sample to a new one.
      *
-     * @param quietUntil no client connected between the stored sample and this time
+     * @param quietUntil no client was active between the stored sample and this time
+     * @param trafficWakes whether traffic wakes the account, so that it may be idle while silent clients are connected
      */
-    static Step of(Optional<StoredSample> stored, Sample sample, Optional<Instant> quietUntil) {
+    static Step of(Optional<StoredSample> stored, Sample sample, Optional<Instant> quietUntil, boolean trafficWakes) {
         Instant now = sample.time();
         Optional<Snapshot> earlier = stored.map(StoredSample::snapshot);
         Optional<StoredSample> continued =
@@ -52,7 +53,8 @@ record Step(Snapshot snapshot, List<Span> spans, Instant idleSince) {
         spans.add(new Span(from.orElse(now.minus(MOMENT)), now, values));
 
         boolean inUse = earlier.isEmpty()
-                || sample.traffic().filter(Step::hasClients).isPresent()
+                || ((quietUntil.isPresent() || !trafficWakes)
+                        && sample.traffic().filter(Step::hasClients).isPresent())
                 || values.values().stream().anyMatch(series -> series.activity() > 0)
                 || earlier.get().streamTotal() != snapshot.streamTotal()
                 || earlier.get().consumerTotal() != snapshot.consumerTotal();

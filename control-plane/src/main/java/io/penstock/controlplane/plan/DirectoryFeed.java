@@ -13,6 +13,7 @@ import jakarta.persistence.EntityManager;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -93,13 +94,16 @@ public class DirectoryFeed {
     @Scheduled(every = "${penstock.billing.feed-every:1s}", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
     @RunOnVirtualThread
     public void round() {
-        for (int i = 0; i < BATCH && billing.configured(); i++) {
-            List<?> due = tenancy.worker(this::take);
+        // An organisation that keeps changing is sent once a round.
+        List<String> sent = new ArrayList<>();
+        while (sent.size() < BATCH && billing.configured()) {
+            List<?> due = tenancy.worker(() -> take(sent));
             if (due.isEmpty()) {
                 return;
             }
             try {
-                send((String) due.getFirst());
+                sent.add((String) due.getFirst());
+                send(sent.getLast());
             } catch (ProblemException away) {
                 LOG.debugf("%s stays queued for billing: %s", due.getFirst(), away.getMessage());
                 return;
@@ -108,16 +112,18 @@ public class DirectoryFeed {
     }
 
     /** Takes one task and sets the time of its next attempt, which holds unless the attempt succeeds. */
-    private List<?> take() {
+    private List<?> take(List<String> except) {
         return database.createNativeQuery("update directory_task set attempts = attempts + 1,"
                         + " due_at = now() + interval '1 second' * least(30, power(2, least(attempts + 1, 5)))"
-                        + " where org_id = (select org_id from directory_task where due_at <= now()"
+                        + " where org_id = (select org_id from directory_task where due_at <= now() and org_id <> all (?1)"
                         + " order by changed desc, due_at limit 1 for update skip locked) returning org_id")
+                .setParameter(1, except.toArray(String[]::new))
                 .getResultList();
     }
 
     private void send(String orgId) {
-        Facts facts = tenancy.runAs(orgId, this::facts);
+        long generation = tenancy.runAs(orgId, this::nextGeneration);
+        Facts facts = tenancy.runAs(orgId, scope -> facts(scope, generation));
         Billing.Answer answer = billing.call(Billing.Call.of(
                         new AccountService.Reason("system:directory", "directory.put", ids.next("req")),
                         "PUT",
@@ -136,15 +142,21 @@ public class DirectoryFeed {
     }
 
     /**
-     * The first statement locks the queue's row, so no change commits while the facts are read. The generation follows the clock,
-     * so that it still rises after this database was restored from a backup.
+     * Commits before the facts are read, so that changes do not wait for the reading. One that the facts miss raises the generation
+     * again and stays queued. The generation follows the clock, so that it still rises after this database was restored from a backup.
      */
-    private Facts facts(Scope scope) {
+    private long nextGeneration(Scope scope) {
         Number generation = (Number) database.createNativeQuery(
                         "update directory_task set generation = greatest(generation + 1, ?2) where org_id = ?1 returning generation")
                 .setParameter(1, scope.orgId())
                 .setParameter(2, clock.millis())
                 .getSingleResult();
+        return generation.longValue();
+    }
+
+    private Facts facts(Scope scope, long generation) {
+        // Accounts are read before projects, so that each account's project is listed.
+        PoolUse use = pool.use(scope);
         Object[] organization =
                 (Object[]) database.createNativeQuery("select name, created_at, state from organization where id = ?1")
                         .setParameter(1, scope.orgId())
@@ -152,10 +164,10 @@ public class DirectoryFeed {
         List<?> projects = database.createNativeQuery("select id, name from project where org_id = ?1 order by id")
                 .setParameter(1, scope.orgId())
                 .getResultList();
-        PoolUse use = pool.use(scope);
+
         String plan = entitlements.of(scope.orgId()).plan().key();
         return new Facts(
-                generation.longValue(),
+                generation,
                 (String) organization[0],
                 (Instant) organization[1],
                 "closed".equals(organization[2]),

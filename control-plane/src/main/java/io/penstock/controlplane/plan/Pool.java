@@ -40,6 +40,11 @@ public class Pool {
         return new Room(entitlement, entitlement.limitsNothing() ? PoolUse.NONE : use(scope));
     }
 
+    /** Takes no lock. */
+    public boolean limitsNothing(String orgId) {
+        return entitlement(orgId).limitsNothing();
+    }
+
     public Standing standing(String orgId) {
         return entitlements.of(orgId).standing();
     }

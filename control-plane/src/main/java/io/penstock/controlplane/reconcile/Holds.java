@@ -107,7 +107,7 @@ public class Holds implements DueHandler {
             return;
         }
         List<AccountEntity> rows = tenancy.onResource(
-                who, object, scope -> pool.room(scope).limitsNothing() ? List.of() : releasable(scope));
+                who, object, scope -> pool.limitsNothing(scope.orgId()) ? List.of() : releasable(scope));
         Instant deadline = clock.instant().plus(LONGEST_WAIT);
         for (AccountEntity row : rows) {
             try {

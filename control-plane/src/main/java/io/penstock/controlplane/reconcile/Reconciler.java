@@ -26,14 +26,13 @@ import io.penstock.controlplane.region.RegionHealth;
 import io.penstock.controlplane.sharing.SharingClaims;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Ids;
-import io.quarkus.scheduler.Scheduled;
-import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jboss.logging.Logger;
 
 /**
@@ -43,7 +42,7 @@ import org.jboss.logging.Logger;
 @ApplicationScoped
 public class Reconciler {
     private static final Logger LOG = Logger.getLogger(Reconciler.class);
-    private static final int BATCH = 20;
+
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
 
@@ -97,30 +96,35 @@ public class Reconciler {
 
     private record Desired(AccountEntity account, List<GroupEntity> groups, AccountService.AccountSpec spec) {}
 
-    @Scheduled(every = "${penstock.reconciler.every:1s}", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
-    @RunOnVirtualThread
-    void round() {
-        for (SyncQueue.Task task : tenancy.worker(() -> queue.take(BATCH))) {
-            work(task);
+    /** One account now, for callers that want to wait for it. Returns whether the broker has everything. */
+    public boolean now(String orgId, String accountId) {
+        // Taking the account's task spares the workers a repeat.
+        Optional<SyncQueue.Task> task = tenancy.worker(() -> queue.take(accountId));
+        boolean settled = false;
+        try {
+            settled = reconcile(orgId, accountId);
+            return settled;
+        } finally {
+            if (task.isPresent()) {
+                finish(task.get(), settled);
+            }
         }
     }
 
-    /** One account now, for callers that want to wait for it. Returns whether the broker has everything. */
-    public boolean now(String orgId, String accountId) {
-        return reconcile(orgId, accountId);
+    private void finish(SyncQueue.Task task, boolean settled) {
+        tenancy.worker(() -> {
+            if (settled) {
+                queue.done(task);
+            } else {
+                queue.again(task, POLL, false);
+            }
+            return null;
+        });
     }
 
-    private void work(SyncQueue.Task task) {
+    void work(SyncQueue.Task task) {
         try {
-            boolean settled = reconcile(task.orgId(), task.accountId());
-            tenancy.worker(() -> {
-                if (settled) {
-                    queue.done(task);
-                } else {
-                    queue.again(task, POLL, false);
-                }
-                return null;
-            });
+            finish(task, reconcile(task.orgId(), task.accountId()));
         } catch (RuntimeException failed) {
             LOG.warnf("account %s is not in sync: %s", task.accountId(), failed.toString());
             Duration wait = Duration.ofSeconds(1L << Math.min(6, task.attempts()));
@@ -148,7 +152,8 @@ public class Reconciler {
         if ("deleting".equals(account.state)) {
             return true;
         }
-        AccountStatus status = accountService.putAccount(why, accountId, desired.spec());
+        AccountStatus status = accountService.putAccount(
+                why, accountId, desired.spec(), !desired.groups().isEmpty());
         List<GroupStatus> groupStates = desired.groups().stream()
                 .map(group -> push(why, group, views.defaultPermissions(account)))
                 .toList();

@@ -249,6 +249,10 @@ final class Reading {
 
     private static <T, R> List<R> inParallel(List<T> inputs, Function<T, R> work) {
         List<R> results = new ArrayList<>();
+        if (inputs.size() == 1) {
+            results.add(work.apply(inputs.getFirst()));
+            return results;
+        }
         for (int from = 0; from < inputs.size(); from += BATCH) {
             results.addAll(Parallel.all(inputs.subList(from, Math.min(inputs.size(), from + BATCH)), work));
         }

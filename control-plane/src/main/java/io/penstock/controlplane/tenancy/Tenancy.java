@@ -5,12 +5,14 @@ import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
+import java.sql.PreparedStatement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.hibernate.Session;
 
 /**
  * The only way to a transaction. Its first statement names the person and the organisation for row-level security, for this
@@ -142,14 +144,13 @@ public class Tenancy {
         for (int attempt = 1; ; attempt++) {
             try {
                 return QuarkusTransaction.requiringNew().call(() -> {
-                    database.createNativeQuery(
-                                    "select set_config('app.org_id', ?1, true), set_config('app.user_id', ?2, true),"
-                                            + " set_config('app.user_sub', ?3, true), set_config('app.worker', ?4, true)")
-                            .setParameter(1, orgId)
-                            .setParameter(2, userId)
-                            .setParameter(3, sub)
-                            .setParameter(4, worker)
-                            .getSingleResult();
+                    execute(
+                            "select set_config('app.org_id', ?, true), set_config('app.user_id', ?, true),"
+                                    + " set_config('app.user_sub', ?, true), set_config('app.worker', ?, true)",
+                            orgId,
+                            userId,
+                            sub,
+                            worker);
                     return work.get();
                 });
             } catch (RuntimeException failure) {
@@ -163,9 +164,20 @@ public class Tenancy {
     }
 
     private void set(String name, String value) {
-        database.createNativeQuery("select set_config(?1, ?2, true)")
-                .setParameter(1, name)
-                .setParameter(2, value)
-                .getSingleResult();
+        // Pending changes are written under the settings with which they were made.
+        database.flush();
+        execute("select set_config(?, ?, true)", name, value);
+    }
+
+    /** Uses plain JDBC, because every transaction comes here and a Hibernate query costs much more CPU. */
+    private void execute(String sql, String... values) {
+        database.unwrap(Session.class).doWork(connection -> {
+            try (PreparedStatement statement = connection.prepareStatement(sql)) {
+                for (int i = 0; i < values.length; i++) {
+                    statement.setString(i + 1, values[i]);
+                }
+                statement.execute();
+            }
+        });
     }
 }

@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +41,9 @@ class HistoryTest {
 
     @Inject
     Recorder recorder;
+
+    @Inject
+    SampleStore store;
 
     @Inject
     Sampler sampler;
@@ -134,9 +138,9 @@ class HistoryTest {
         assertThat(queue.take(tenant.account(), now.plusSeconds(1))).isEmpty();
         SampleQueue.Task holder = take(now.plus(Duration.ofMinutes(3)));
 
-        assertThat(recorder.record(lost, sample(now, 1, 0), Duration.ZERO)).isEmpty();
+        assertThat(record(lost, sample(now, 1, 0))).isFalse();
         assertThat(count("account_sample")).isZero();
-        assertThat(recorder.record(holder, sample(now, 1, 0), Duration.ZERO)).contains(Duration.ofMinutes(1));
+        assertThat(record(holder, sample(now, 1, 0))).isTrue();
     }
 
     @Test
@@ -212,8 +216,8 @@ class HistoryTest {
     }
 
     private void record(Instant time, long connections, long messages, StreamSample... streams) {
-        assertThat(recorder.record(take(time), sample(time, connections, messages, streams), Duration.ZERO))
-                .isPresent();
+        assertThat(record(take(time), sample(time, connections, messages, streams)))
+                .isTrue();
     }
 
     private static Sample sample(Instant time, long connections, long messages, StreamSample... streams) {
@@ -238,5 +242,10 @@ class HistoryTest {
                 _ -> ((Number) database.createNativeQuery("select count(*) from " + from)
                                 .getSingleResult())
                         .longValue());
+    }
+
+    private boolean record(SampleQueue.Task task, Sample sample) {
+        Optional<StoredSample> stored = tenancy.runAs(task.orgId(), _ -> store.find(task.accountId()));
+        return recorder.record(task, stored, sample, Duration.ZERO);
     }
 }

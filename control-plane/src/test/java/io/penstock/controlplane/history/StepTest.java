@@ -30,6 +30,7 @@ class StepTest {
     private final Map<Row, Bucket> rows = new HashMap<>();
     private Optional<StoredSample> stored = Optional.empty();
     private Optional<Instant> quietUntil = Optional.empty();
+    private boolean trafficWakes;
     private Duration wait = Duration.ofMinutes(1);
 
     @Test
@@ -131,12 +132,25 @@ class StepTest {
     }
 
     @Test
+    void silentClientsLeaveAnAccountIdleOnlyWhileTheirTrafficWouldWakeIt() {
+        sample(0, List.of(node("a", 5)));
+        sample(60, List.of(node("a", 5)));
+        assertThat(stored.orElseThrow().idle()).isFalse();
+
+        trafficWakes = true;
+        sample(120, List.of(node("a", 5)));
+        assertThat(stored.orElseThrow().idle()).isTrue();
+        sample(180, List.of(node("a", 6)));
+        assertThat(stored.orElseThrow().idle()).isFalse();
+    }
+
+    @Test
     void idleAccountsWaitLongerAndLargeOnesByWhatTheyCost() {
         Pace pace = new Pace(Duration.ofMinutes(1), Duration.ofHours(1));
         Duration minute = pace.shortest(false, Duration.ofSeconds(3));
 
         assertThat(pace.planned(minute, Duration.ZERO)).hasMinutes(1);
-        assertThat(pace.planned(minute, Duration.ofMinutes(40))).hasMinutes(10);
+        assertThat(pace.planned(minute, Duration.ofMinutes(5))).hasMinutes(20);
         assertThat(pace.planned(minute, Duration.ofDays(9))).hasHours(1);
         assertThat(pace.planned(pace.shortest(true, Duration.ofSeconds(30)), Duration.ZERO))
                 .hasMinutes(5);
@@ -157,7 +171,7 @@ class StepTest {
 
     private void sample(int second, List<Traffic.Node> nodes, StreamSample... streams) {
         Instant now = START.plusSeconds(second);
-        Step step = Step.of(stored, Infos.sample(now, nodes, streams), quietUntil);
+        Step step = Step.of(stored, Infos.sample(now, nodes, streams), quietUntil, trafficWakes);
         stored = Optional.of(new StoredSample(step.snapshot(), step.idleSince(), Pace.continuesUntil(now, wait)));
         for (SeriesKey key : step.latest().keySet()) {
             step.buckets(key)

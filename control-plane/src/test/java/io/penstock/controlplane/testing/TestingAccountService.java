@@ -51,8 +51,8 @@ public class TestingAccountService implements AccountService {
     }
 
     @Override
-    public List<String> connectedAccounts(Reason why, Instant since) {
-        return List.of();
+    public ConnectedAccounts connectedAccounts(Reason why, Instant since) {
+        return new ConnectedAccounts(List.of(), false);
     }
 
     private volatile List<RegionStatus> regions = List.of(new RegionStatus("default", true, 1, List.of()));
@@ -114,7 +114,7 @@ public class TestingAccountService implements AccountService {
     }
 
     @Override
-    public AccountStatus putAccount(Reason why, String accountId, AccountSpec spec) {
+    public AccountStatus putAccount(Reason why, String accountId, AccountSpec spec, boolean groupsFollow) {
         reachable();
         accounts.compute(accountId, (id, old) -> {
             if (gone.contains(id)) {

@@ -1,5 +1,6 @@
 package io.penstock.accountservice.account;
 
+import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.Groups;
 import io.quarkus.narayana.jta.QuarkusTransaction;
@@ -13,6 +14,8 @@ import java.util.List;
 @ApplicationScoped
 public class Housekeeping {
     private static final long PRUNE_INTERVAL_SECONDS = 600;
+    /** After a start, each run checks so many accounts, so that keys are retired on time meanwhile. */
+    private static final int CHECKED_PER_RUN = 100;
 
     private final Accounts accounts;
     private final Groups groups;
@@ -24,6 +27,7 @@ public class Housekeeping {
     private Instant nextPruning = Instant.MIN;
     // Owned by the reconciler's thread.
     private boolean managementGroupsChecked;
+    private String checkedUpTo = "";
 
     Housekeeping(
             Accounts accounts,
@@ -51,17 +55,19 @@ public class Housekeeping {
             }
         }
         if (!managementGroupsChecked) {
-            managementGroupsChecked = true;
-            for (String accountId : QuarkusTransaction.requiringNew().call(accounts::liveIds)) {
-                if (groupService.refreshManagementGroup(accountId) || regions.refresh(accountId)) {
-                    changed.add(accountId);
+            List<AccountEntity> page =
+                    QuarkusTransaction.requiringNew().call(() -> accounts.liveAfter(checkedUpTo, CHECKED_PER_RUN));
+            for (AccountEntity account : page) {
+                checkedUpTo = account.accountId;
+                if (groupService.refreshManagementGroup(account.accountId) || regions.refresh(account.accountId)) {
+                    changed.add(account.accountId);
                 }
             }
+            managementGroupsChecked = page.size() < CHECKED_PER_RUN;
         }
         if (!now.isBefore(nextPruning)) {
             nextPruning = now.plusSeconds(PRUNE_INTERVAL_SECONDS);
-            List<String> all = QuarkusTransaction.requiringNew().call(accounts::liveIds);
-            for (String accountId : all) {
+            for (String accountId : QuarkusTransaction.requiringNew().call(accounts::idsWithRevokedKeys)) {
                 if (revocationService.prune(accountId)) {
                     changed.add(accountId);
                 }

@@ -52,9 +52,13 @@ public class AccountResource {
     }
 
     @PUT
-    public Response put(@PathParam("accountId") String accountId, AccountSpec spec) {
+    public Response put(
+            @PathParam("accountId") String accountId,
+            @QueryParam("groups_follow") boolean groupsFollow,
+            AccountSpec spec) {
         AccountService.Put put = accounts.put(statement.get(), accountId, spec);
-        if (put.changed()) {
+        // The first group's push includes the account. If no group comes, the reconciler takes the push over.
+        if (put.changed() && !(put.created() && groupsFollow)) {
             queue.requestAndWait(accountId);
         }
         return Response.status(put.created() ? 201 : 200)

@@ -19,6 +19,8 @@ public class IssueLimits {
 
     /** No account has this id. */
     private static final String ALL = "*";
+    /** Prefix of the buckets of the service's own credentials. */
+    private static final String OWN = "*own:";
 
     private final ServiceConfig.Issue config;
     private final EntityManager entities;
@@ -30,6 +32,18 @@ public class IssueLimits {
 
     /** A problem when issuing is off or too fast. Call it outside any transaction. */
     void check(String accountId) {
+        check(accountId, () -> {
+            take(accountId, config.perAccountPerMinute());
+            take(ALL, config.perMinute());
+        });
+    }
+
+    /** As {@link #check}, for a credential of the service itself. It takes nothing from the tenants' buckets, nor they from its. */
+    void checkOwn(String accountId) {
+        check(accountId, () -> take(OWN + accountId, config.perAccountPerMinute()));
+    }
+
+    private void check(String accountId, Runnable takeTokens) {
         requireEnabled();
         if (!KeyRef.isId(accountId)) {
             throw ProblemException.notFound("there is no account " + accountId);
@@ -37,8 +51,7 @@ public class IssueLimits {
         QuarkusTransaction.requiringNew().run(() -> {
             // All issuing queues on one row, so the commit must not wait for the disk.
             entities.createNativeQuery("set local synchronous_commit = off").executeUpdate();
-            take(accountId, config.perAccountPerMinute());
-            take(ALL, config.perMinute());
+            takeTokens.run();
         });
     }
 

@@ -78,7 +78,7 @@ public class ManagementCredentials {
     public Credential issue(Statement statement, String accountId, Request request) {
         Request.check(request, LONGEST_SECONDS);
         restore.refuseWhileInProgress();
-        limits.check(accountId);
+        limits.checkOwn(accountId);
         return issue(statement, accountId, request, "penstock-control-plane");
     }
 

@@ -51,7 +51,7 @@ public class MeteringCredentials {
     /** Makes one. */
     public Credential issue(Statement statement) {
         restore.refuseWhileInProgress();
-        limits.check(MeteringAccount.OWNER);
+        limits.checkOwn(MeteringAccount.OWNER);
         try (NKeyPair pair = NKeyPair.generate(KeyType.USER, random)) {
             long now = clock.instant().getEpochSecond();
             long expiresAt = now + VALID_SECONDS;

@@ -25,6 +25,8 @@ public final class SystemAccount {
                                 "$SYS.REQ.CLAIMS.UPDATE",
                                 "$SYS.REQ.CLAIMS.DELETE",
                                 "$SYS.REQ.CLAIMS.LIST",
+                                "$SYS.REQ.CLAIMS.DIGEST",
+                                "$SYS.REQ.ACCOUNTS.ACTIVE",
                                 "$SYS.REQ.ACCOUNT.*.CLAIMS.LOOKUP",
                                 "$SYS.REQ.SERVER.PING.IDZ",
                                 "$SYS.REQ.SERVER.PING.STATSZ"),

@@ -4,6 +4,7 @@ import io.quarkus.hibernate.orm.panache.PanacheQuery;
 import io.quarkus.hibernate.orm.panache.PanacheRepositoryBase;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.LockModeType;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -13,15 +14,6 @@ public class Accounts implements PanacheRepositoryBase<AccountEntity, String> {
     /** The account, locked until the transaction ends. */
     public Optional<AccountEntity> lock(String accountId) {
         return Optional.ofNullable(findById(accountId, LockModeType.PESSIMISTIC_WRITE));
-    }
-
-    /** Ids of all accounts that should be on the nodes, or still have to leave them. */
-    public List<String> liveIds() {
-        return getEntityManager()
-                .createQuery(
-                        "select accountId from AccountEntity where state <> :gone order by accountId", String.class)
-                .setParameter("gone", AccountState.DELETED)
-                .getResultList();
     }
 
     /** A page of the accounts that are not deleted, in the order of their ids. */
@@ -70,6 +62,45 @@ public class Accounts implements PanacheRepositoryBase<AccountEntity, String> {
                         "select accountId from AccountEntity where syncedRevision <> revision and state <> :gone",
                         String.class)
                 .setParameter("gone", AccountState.DELETED)
+                .getResultList();
+    }
+
+    /** An account's public key and the hash of the token that was signed last. */
+    public record SignedHash(String accountId, String publicKey, String jwtHash) {}
+
+    /** A page of the accounts whose tokens should be on the nodes, in the order of their ids. */
+    public List<SignedHash> signedAfter(String accountId, int limit) {
+        return getEntityManager()
+                .createQuery(
+                        "select accountId, publicKey, jwtHash from AccountEntity where state <> :gone"
+                                + " and jwtHash is not null and accountId > :after order by accountId",
+                        SignedHash.class)
+                .setParameter("gone", AccountState.DELETED)
+                .setParameter("after", accountId)
+                .setMaxResults(limit)
+                .getResultList();
+    }
+
+    /** Ids of the accounts with these public keys. */
+    public List<String> idsOf(Collection<String> publicKeys) {
+        List<?> ids = getEntityManager()
+                .createNativeQuery("select account_id from {h-schema}account where public_key = any (?1)")
+                .setParameter(1, publicKeys.toArray(String[]::new))
+                .getResultList();
+        return ids.stream().map(String.class::cast).toList();
+    }
+
+    /** Ids of the accounts that are not deleted and have a revocation of a single key in force. */
+    public List<String> idsWithRevokedKeys() {
+        return getEntityManager()
+                .createQuery(
+                        "select distinct e.accountId from RevocationEvent e, AccountEntity a where a.accountId = e.accountId"
+                                + " and a.state <> :gone and e.kind = :revoked and e.userPublicKey <> '*' and not exists"
+                                + " (select 1 from RevocationEvent later where later.accountId = e.accountId"
+                                + " and later.userPublicKey = e.userPublicKey and later.id > e.id)",
+                        String.class)
+                .setParameter("gone", AccountState.DELETED)
+                .setParameter("revoked", RevocationEvent.Kind.REVOKED)
                 .getResultList();
     }
 }

@@ -100,6 +100,10 @@ public class AccountSync {
         if (account == null || account.jwt == null || account.state == AccountState.DELETED) {
             return true;
         }
+        if (account.syncedRevision != account.revision) {
+            // A push is under way, or is tried again.
+            return true;
+        }
         boolean equal = true;
         List<String> found = nodes.lookup(account.publicKey);
         for (String jwt : found) {

@@ -95,4 +95,13 @@ final class NodeReplies {
             throw new UncheckedIOException(e);
         }
     }
+
+    /** The data of a reply; a missing node when it has none. */
+    JsonNode data(byte[] body) {
+        try {
+            return json.readTree(body).path("data");
+        } catch (IOException e) {
+            return json.missingNode();
+        }
+    }
 }

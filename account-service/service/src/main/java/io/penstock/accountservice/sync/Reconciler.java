@@ -6,11 +6,14 @@ import io.penstock.accountservice.issue.IssueLimits;
 import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.OperatorEntity;
+import io.penstock.claims.ClaimsDigest;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -29,6 +32,7 @@ public class Reconciler {
     private static final long HOUSEKEEPING_SECONDS = 2;
     private static final long COUNT_NODES_SECONDS = 10;
     private static final long TAKE_OVER_SECONDS = 10;
+    private static final int PAGE = 1000;
 
     private final Accounts accounts;
     private final AccountSync sync;
@@ -41,6 +45,9 @@ public class Reconciler {
     private final AtomicLong repairs = new AtomicLong();
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(
             1, Thread.ofPlatform().daemon().name("reconciler").factory());
+    /** A comparison can take long, and must not delay the retirement of keys. */
+    private final ScheduledExecutorService comparisons = Executors.newScheduledThreadPool(
+            1, Thread.ofPlatform().daemon().name("claims-comparison").factory());
 
     Reconciler(
             Accounts accounts,
@@ -64,7 +71,7 @@ public class Reconciler {
     /** Starts the rounds. */
     public void start() {
         long interval = config.sync().reconcileInterval().toMillis();
-        var _ = timer.scheduleWithFixedDelay(
+        var _ = comparisons.scheduleWithFixedDelay(
                 () -> inEachRegion("comparing claims", this::compare), interval, interval, TimeUnit.MILLISECONDS);
         var _ = timer.scheduleWithFixedDelay(
                 () -> inEachRegion("counting nodes", SystemConnection::refreshNodes),
@@ -106,12 +113,40 @@ public class Reconciler {
         });
         guarded("comparing the system account", () -> compareSystemAccount(connection));
         guarded("comparing the metering account", () -> compareMeteringAccount(connection));
-        for (String accountId : QuarkusTransaction.requiringNew().call(accounts::liveIds)) {
-            if (!lacking.contains(accountId) && !sync.isOnAllNodes(accountId, connection)) {
-                repairs.incrementAndGet();
-                var _ = queue.request(accountId);
-            }
+        Optional<List<ClaimsDigest>> held = connection.digests();
+        ClaimsDigest signed = signedDigest();
+        if (held.isPresent() && held.get().stream().allMatch(signed::agreesWith)) {
+            return;
         }
+        forEachSigned(account -> {
+            boolean agreed = held.isPresent()
+                    && held.get().stream().allMatch(node -> node.agreesOn(account.publicKey(), signed));
+            if (!agreed
+                    && !lacking.contains(account.accountId())
+                    && !sync.isOnAllNodes(account.accountId(), connection)) {
+                repairs.incrementAndGet();
+                var _ = queue.request(account.accountId());
+            }
+        });
+    }
+
+    private ClaimsDigest signedDigest() {
+        ClaimsDigest digest = new ClaimsDigest();
+        OperatorEntity operator = QuarkusTransaction.requiringNew().call(operatorKeys::operator);
+        digest.add(operator.systemAccountPublicKey, operator.systemAccountJwt);
+        digest.add(operator.meteringAccountPublicKey, operator.meteringAccountJwt);
+        forEachSigned(
+                account -> digest.addHash(account.publicKey(), HexFormat.of().parseHex(account.jwtHash())));
+        return digest;
+    }
+
+    private void forEachSigned(Consumer<Accounts.SignedHash> action) {
+        List<Accounts.SignedHash> page = List.of();
+        do {
+            String after = page.isEmpty() ? "" : page.getLast().accountId();
+            page = QuarkusTransaction.requiringNew().call(() -> accounts.signedAfter(after, PAGE));
+            page.forEach(action);
+        } while (page.size() == PAGE);
     }
 
     /** A node that started from the files of an earlier version has a system account that lacks rights of this service. */
@@ -159,5 +194,6 @@ public class Reconciler {
     @PreDestroy
     void stop() {
         timer.shutdownNow();
+        comparisons.shutdownNow();
     }
 }

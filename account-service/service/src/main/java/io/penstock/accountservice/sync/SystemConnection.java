@@ -1,6 +1,9 @@
 package io.penstock.accountservice.sync;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
 import io.nats.client.Dispatcher;
@@ -10,6 +13,7 @@ import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.penstock.accountservice.config.ServiceConfig;
 import io.penstock.accountservice.operator.SystemUser;
+import io.penstock.claims.ClaimsDigest;
 import io.penstock.support.tls.OutgoingTls;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,11 +22,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
 /** The connection to the system account in one region: claims go out on it, connection events come in. */
@@ -227,6 +233,54 @@ public final class SystemConnection implements NodeClaims {
                 .stream()
                 .map(body -> new String(body, StandardCharsets.US_ASCII))
                 .toList();
+    }
+
+    /** Each node's digest of its account JWTs; empty unless all answer, which nodes of earlier releases do not. */
+    Optional<List<ClaimsDigest>> digests() {
+        int expected = Math.max(1, nodes.size());
+        List<ClaimsDigest> digests =
+                gather(
+                                open(),
+                                "$SYS.REQ.CLAIMS.DIGEST",
+                                ownNodes,
+                                _ -> true,
+                                expected,
+                                config.sync().pushTimeout())
+                        .stream()
+                        .flatMap(body -> ClaimsDigest.decode(body).stream())
+                        .toList();
+        return digests.size() == expected ? Optional.of(digests) : Optional.empty();
+    }
+
+    /**
+     * The accounts that had traffic, or gained or lost a connection.
+     *
+     * @param complete whether every node answered, which those of earlier releases do not
+     */
+    public record Activity(Set<String> publicKeys, boolean complete) {}
+
+    public Activity activity(Duration within) {
+        ObjectNode question = JsonNodeFactory.instance.objectNode().put("within_ms", within.toMillis());
+        if (!target.alone()) {
+            question.put("cluster", target.region()).put("exact_match", true);
+        }
+        int expected = Math.max(1, nodes.size());
+        byte[] body = question.toString().getBytes(StandardCharsets.UTF_8);
+        try {
+            List<JsonNode> lists =
+                    gather(open(), "$SYS.REQ.ACCOUNTS.ACTIVE", body, _ -> true, expected, PING_LIMIT).stream()
+                            .map(replies::data)
+                            .filter(JsonNode::isArray)
+                            .toList();
+            return new Activity(
+                    lists.stream()
+                            .flatMap(JsonNode::valueStream)
+                            .map(JsonNode::asText)
+                            .collect(Collectors.toSet()),
+                    lists.size() == expected);
+        } catch (NoConnectionException away) {
+            return new Activity(Set.of(), false);
+        }
     }
 
     /** All answers to a request, until enough have come or time is up; a ping without a number ends when it is quiet. */

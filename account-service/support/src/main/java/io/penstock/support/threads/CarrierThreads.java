@@ -14,7 +14,7 @@ import jdk.management.VirtualThreadSchedulerMXBean;
  */
 @Singleton
 class CarrierThreads {
-    static final int LIMIT = 256;
+    static final int LIMIT = 128;
 
     void raiseLimit(@Observes @Initialized(ApplicationScoped.class) Object event) {
         if (System.getProperty("jdk.virtualThreadScheduler.parallelism") != null) {
