@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { jetstream, jetstreamManager, type JetStreamManager, RetentionPolicy } from '@nats-io/jetstream';
 import { Kvm } from '@nats-io/kv';
@@ -160,7 +161,7 @@ test('tail', async ({ browser }) => {
 
 test('connections', async () => {
   const open: NatsConnection[] = [];
-  const connect = connector(big);
+  const connect = connector(readFileSync(big.creds, 'utf8'));
   await times(CONNECTIONS, 25, async () => open.push(await connect()));
   const total = async () =>
     (await big.call<{ total: number }>('GET', `/accounts/${big.account}/connections?page[size]=1`)).total;

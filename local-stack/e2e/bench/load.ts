@@ -1,5 +1,4 @@
 import { createPrivateKey, sign } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { jetstream } from '@nats-io/jetstream';
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import type { Browser } from '@playwright/test';
@@ -55,8 +54,8 @@ export async function fill(
 }
 
 /** Opens connections of a tenant. Node signs the nonce, since the client library takes minutes for 10,000. */
-export function connector(who: Tenant): () => Promise<NatsConnection> {
-  const lines = readFileSync(who.creds, 'utf8').split('\n');
+export function connector(creds: string, servers = addresses().client): () => Promise<NatsConnection> {
+  const lines = creds.split('\n');
   const jwt = lines.find((line) => line.startsWith('eyJ')) ?? '';
   const bits = (lines.find((line) => line.startsWith('SU')) ?? '').replace(/./g, (letter) =>
     'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567'.indexOf(letter).toString(2).padStart(5, '0'),
@@ -68,7 +67,7 @@ export function connector(who: Tenant): () => Promise<NatsConnection> {
   const der = Buffer.from(`302e020100300506032b657004220420${seed}`, 'hex');
   const key = createPrivateKey({ key: der, format: 'der', type: 'pkcs8' });
   const authenticator = (nonce = '') => ({ jwt, sig: sign(null, Buffer.from(nonce), key).toString('base64') });
-  return () => connect({ servers: addresses().client, authenticator, timeout: 30_000 });
+  return () => connect({ servers, authenticator, timeout: 30_000 });
 }
 
 /** Runs `work` for 0 to `count` - 1, several at a time. */

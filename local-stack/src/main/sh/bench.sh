@@ -5,6 +5,7 @@ run_bench() {
   if [ "${1:-}" = terraform ]; then bench_terraform; return; fi
   if [ "${1:-}" = billing ]; then shift; bench_billing "$@"; return; fi
   if [ "${1:-}" = console ]; then shift; bench_console "$@"; return; fi
+  if [ "${1:-}" = tenants ]; then shift; bench_tenants "$@"; return; fi
   local jar=$ROOT/data-plane/benchmarks/target/penstock-benchmarks.jar
   install_go_tools
   [ -x "$SERVER_DIST/nats-server" ] || build_server
@@ -65,5 +66,35 @@ bench_console() {
   . "$ROOT/local-stack/src/main/sh/suites.sh"
   install_go_tools; install_browser; install_clients; build_all
   ulimit -n "$(ulimit -Hn)"
-  (cd "$ROOT/local-stack/e2e" && PENSTOCK_BENCH_SCALE=$scale npx playwright test -c bench --grep "$only")
+  (cd "$ROOT/local-stack/e2e" && PENSTOCK_BENCH_SCALE=$scale npx playwright test -c bench console.bench --grep "$only")
+}
+
+# One stack of three nodes, grown to each number of accounts in turn. A home that is named is kept, and a later run continues on it.
+bench_tenants() {
+  local sizes=1000,10000 seconds=120 home=
+  local usage="usage: ./penstock bench tenants [--accounts 1000,10000] [--seconds 120] [--home DIR]"
+  while [ $# -gt 0 ]; do
+    case $1:${2:-} in
+      --*=*:*) set -- "${1%%=*}" "${1#*=}" "${@:2}" ;;
+      --accounts:?*) sizes=$2; shift 2 ;;
+      --seconds:?*) seconds=$2; shift 2 ;;
+      --home:?*) home=$(realpath -m "$2"); shift 2 ;;
+      -h:* | --help:*) say "$usage"; return ;;
+      *) die "$usage" ;;
+    esac
+  done
+  [[ $sizes =~ ^[1-9][0-9]{1,5}(,[1-9][0-9]{1,5})*$ ]] || die "--accounts takes numbers from 10 to 999999, such as 1000,10000"
+  [[ $seconds =~ ^[1-9][0-9]{1,3}$ ]] || die "--seconds takes a number from 10 to 9999"
+  . "$ROOT/local-stack/src/main/sh/suites.sh"
+  install_browser; install_clients; build_all
+  ulimit -n "$(ulimit -Hn)"
+  # Nodes and sampling are set as in production. One person makes all organisations, faster than the API lets a tenant.
+  export PENSTOCK_MEMORY=4GiB PENSTOCK_HISTORY_INTERVAL=1m PENSTOCK_HISTORY_IDLE_INTERVAL=1h
+  export PENSTOCK_RATE_LIMIT_FACTOR=100 PENSTOCK_ORGANIZATIONS_PER_PERSON=100000
+  if [ -n "$home" ]; then
+    export PENSTOCK_E2E_HOME=$home
+    trap '"$ROOT/penstock" down --home "$PENSTOCK_E2E_HOME"' EXIT
+    "$ROOT/penstock" up --home "$home" --ports random
+  fi
+  (cd "$ROOT/local-stack/e2e" && PENSTOCK_BENCH_ACCOUNTS=$sizes PENSTOCK_BENCH_SECONDS=$seconds npx playwright test -c bench tenants.bench)
 }

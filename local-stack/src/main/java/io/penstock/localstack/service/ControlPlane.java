@@ -45,8 +45,8 @@ public final class ControlPlane implements Service {
         variables.put("PENSTOCK_IDENTITY_URL", stack.keycloakUrl());
         stack.programs().console().ifPresent(files -> variables.put("PENSTOCK_CONSOLE_DIRECTORY", files.toString()));
         regions(variables);
-        variables.put("PENSTOCK_HISTORY_INTERVAL", "5s");
-        variables.put("PENSTOCK_HISTORY_IDLE_INTERVAL", "5m");
+        Map.of("PENSTOCK_HISTORY_INTERVAL", "5s", "PENSTOCK_HISTORY_IDLE_INTERVAL", "5m")
+                .forEach((name, quick) -> variables.put(name, System.getenv().getOrDefault(name, quick)));
         // A loopback address on which no service of the stack listens, for a developer's own receiver.
         variables.put("PENSTOCK_ALERTS_WEBHOOK_ALLOW", "127.0.0.2/32");
         variables.put(
