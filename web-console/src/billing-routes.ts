@@ -151,6 +151,13 @@ const capacity = createRoute({
   component: lazyRouteComponent(() => import('./pages/staff/CapacityPage'), 'CapacityPage'),
 });
 
+const balancer = createRoute({
+  getParentRoute: () => staff,
+  path: '/balancer',
+  staticData: { crumb: { text: 'Balancer' } },
+  component: lazyRouteComponent(() => import('./pages/staff/BalancerPage'), 'BalancerPage'),
+});
+
 const reconciliation = createRoute({
   getParentRoute: () => staff,
   path: '/reconciliation',
@@ -169,6 +176,7 @@ export const staffRoutes = staff.addChildren([
   staffHome,
   tenants.addChildren([tenantList, tenant]),
   capacity,
+  balancer,
   reconciliation,
   audit,
 ]);

@@ -1,6 +1,7 @@
 import { type Call, type Answer, page, Refusal } from './call';
 import { emptyState, IDS, iso, newId, type TestingState } from './seed';
 import { AccountRoutes } from './account-routes';
+import { BalancerRoutes } from './balancer-routes';
 import { BillingRoutes } from './billing-routes';
 import { clusterOf } from './cluster-routes';
 import { BucketRoutes } from './bucket-routes';
@@ -36,6 +37,7 @@ const CSRF = 'testing-csrf';
  * way the OpenAPI document says, as far as the console uses it. It is never part of a build.
  */
 export class TestingApi {
+  private readonly balancer = new BalancerRoutes();
   faults: Fault[] = [];
   /** Milliseconds before each answer. */
   delay = 0;
@@ -124,7 +126,7 @@ export class TestingApi {
       case 'plans':
         return this.billing.plans();
       case 'staff':
-        return new StaffRoutes(this.state.billing, this.billing).answer(call);
+        return new StaffRoutes(this.state.billing, this.billing, this.balancer).answer(call);
       case 'projects':
         if (call.method === 'PATCH') {
           this.state.minReplicas = Number(call.body.min_replicas);

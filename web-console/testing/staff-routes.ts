@@ -1,4 +1,5 @@
 import type { Capacity, Credit, LimitOverride, Standing, Tenant, TenantDetail } from '../src/api/billing-types';
+import type { BalancerRoutes } from './balancer-routes';
 import { type BillingRoutes, checkPresent, found, settle } from './billing-routes';
 import { BILLING_NOW, type BillingState, GOOD_STANDING } from './billing-state';
 import { summaryOf } from './billing-usage';
@@ -40,11 +41,13 @@ export class StaffRoutes {
   constructor(
     private readonly state: BillingState,
     private readonly billing: BillingRoutes,
+    private readonly balancer: BalancerRoutes,
   ) {}
 
   answer(call: Call): Answer {
     const [, , kind, org] = call.parts;
     if (!this.state.staff) throw new Refusal(403, 'permission_denied', 'This is for staff.');
+    if (kind === 'clusters') return this.balancer.answer(call);
     if (kind === 'audit') return page(this.state.staffAudit);
     checkPresent(this.state);
     if (kind === 'plans') return this.billing.plans();

@@ -93,6 +93,7 @@ const PAGES: readonly Shot[] = [
   { name: 'staff-no-match', path: '/staff/tenants?q=zzz', before: asStaff },
   { name: 'staff-tenant', path: TENANT, before: asStaff },
   { name: 'staff-override', path: TENANT, before: asStaff, act: opens('Override Storage on file') },
+  { name: 'staff-balancer', path: '/staff/balancer', before: asStaff },
   { name: 'staff-capacity', path: '/staff/capacity', before: asStaff },
   { name: 'staff-reconciliation', path: '/staff/reconciliation', before: asStaff },
   { name: 'staff-audit', path: '/staff/audit', before: asStaff },

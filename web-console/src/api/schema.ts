@@ -3340,6 +3340,91 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/staff/clusters": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read the balancer's plan in each region */
+        get: operations["getStaffClusters"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/clusters/{region}/actions/pause": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Pause the balancer */
+        post: operations["pauseBalancer"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/clusters/{region}/actions/resume": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Resume the balancer */
+        post: operations["resumeBalancer"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/clusters/{region}/actions/drain": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Move all replicas and streams off a node */
+        post: operations["drainNode"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/clusters/{region}/actions/cancel-drain": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Let a draining node take data again */
+        post: operations["cancelDrain"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/staff/tenants": {
         parameters: {
             query?: never;
@@ -8762,6 +8847,91 @@ export interface components {
             /** @description Keeps subjects, subject transform, republish, mirror, sources, schedules and `max_age`. Left out, the stream has none of them. */
             keep_settings?: boolean;
         };
+        StaffClusters: {
+            clusters: components["schemas"]["StaffCluster"][];
+        };
+        StaffCluster: {
+            region: string;
+            balancer?: components["schemas"]["BalancerPlan"];
+            /** @description Why `balancer` is missing. */
+            problem?: string;
+        };
+        BalancerPlan: {
+            /** @description The metadata leader, which runs the balancer. */
+            leader: string;
+            /** @enum {string} */
+            state: "balanced" | "waiting" | "moving" | "blocked" | "paused" | "upgrading";
+            /** Format: int64 */
+            replace_after_seconds: number;
+            nodes: components["schemas"]["BalancerNode"][];
+            /** Format: int64 */
+            moves_running: number;
+            /** Format: int64 */
+            moves_waiting: number;
+            /** @description At most 200, running ones first. */
+            moves: components["schemas"]["BalancerMove"][];
+            obstacles: components["schemas"]["BalancerObstacle"][];
+            /** @description Moves that the leader's process has started, by reason. */
+            started: {
+                [key: string]: number;
+            };
+        };
+        BalancerNode: {
+            name: string;
+            zone: string;
+            /** @enum {string} */
+            state: "online" | "settling" | "offline" | "lost";
+            /** @enum {string} */
+            drain: "none" | "draining" | "drained";
+            /** Format: int64 */
+            used_bytes: number;
+            /**
+             * Format: int64
+             * @description 0 while the node is offline.
+             */
+            capacity_bytes: number;
+            /**
+             * Format: int64
+             * @description Of its busiest loop.
+             */
+            busy_percent: number;
+            /**
+             * Format: int64
+             * @description Of groups that have streams.
+             */
+            replicas: number;
+            /** Format: int64 */
+            leaders: number;
+            /** Format: int64 */
+            single_replica_streams: number;
+        };
+        BalancerMove: {
+            /** @enum {string} */
+            kind: "replica" | "stream" | "leader";
+            /** @description A group, or an account and its stream. */
+            subject: string;
+            /** @description A node or group; empty for a missing replica. */
+            from: string;
+            /** @description A node or group; empty when a replica is dropped or a move is cancelled. */
+            to: string;
+            /** Format: int64 */
+            bytes: number;
+            /** @enum {string} */
+            reason: "node_lost" | "node_removed" | "drain" | "disk_full" | "hot_loop" | "spread" | "resumed" | "other";
+            running: boolean;
+        };
+        BalancerObstacle: {
+            /** @enum {string} */
+            kind: "too_many_offline" | "no_quorum" | "no_node" | "no_room" | "single_replica" | "disk_full" | "hot_loop";
+            /** @description Empty for the whole cluster. */
+            node: string;
+            message: string;
+        };
+        DrainRequest: {
+            node: string;
+            /** @description For the staff audit log. */
+            note: string;
+        };
         Tenant: {
             id: string;
             name: string;
@@ -8925,9 +9095,10 @@ export interface components {
             actor: string;
             /** @example tenant.suspended */
             action: string;
+            /** @description Empty for a change of a cluster. */
             org_id: string;
             /**
-             * @description `unknown`: billing did not answer, so the change may or may not have been made.
+             * @description `unknown`: billing or the cluster did not answer, so the change may or may not have been made.
              * @enum {string}
              */
             result: "success" | "failure" | "unknown";
@@ -17683,6 +17854,160 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["StreamSnapshot"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getStaffClusters: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StaffClusters"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    pauseBalancer: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                region: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["StaffNote"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StaffCluster"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    resumeBalancer: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                region: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["StaffNote"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StaffCluster"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    drainNode: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                region: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DrainRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StaffCluster"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    cancelDrain: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                region: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DrainRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StaffCluster"];
                 };
             };
             default: components["responses"]["Problem"];

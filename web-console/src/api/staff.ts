@@ -1,6 +1,11 @@
 import { useBillingList, useBillingQuery } from './billing-query';
 import type { Standing } from './billing-types';
-import { api } from './client';
+import { api, body } from './client';
+import { useLiveInterval } from './queries';
+import type { components } from './schema';
+import { useQuery } from './use-query';
+
+export type BalancerPlan = components['schemas']['BalancerPlan'];
 
 export function useTenants(filter: { query?: string; state?: Standing['state'] }) {
   return useBillingList(['tenants', filter], (page) =>
@@ -20,6 +25,14 @@ export function useAllPlans(currency: string) {
 
 export function useCapacity() {
   return useBillingQuery(['capacity'], () => api.GET('/v1/staff/capacity'));
+}
+
+export function useClusters() {
+  return useQuery({
+    queryKey: ['staff-clusters'],
+    queryFn: async () => body(await api.GET('/v1/staff/clusters')).clusters,
+    refetchInterval: useLiveInterval(),
+  });
 }
 
 export function useReconciliation() {

@@ -1,4 +1,4 @@
-import { IconBuilding, IconHistory, IconScale, IconServer2 } from '@tabler/icons-react';
+import { IconArrowsExchange, IconBuilding, IconHistory, IconScale, IconServer2 } from '@tabler/icons-react';
 import { Link } from '@tanstack/react-router';
 import { Brand } from '../ui/Page';
 import { Entrance, NoEntry } from './Entrance';
@@ -7,6 +7,7 @@ import { Shell } from './Shell';
 const PAGES = [
   { to: '/staff/tenants', text: 'Tenants', icon: IconBuilding },
   { to: '/staff/capacity', text: 'Capacity', icon: IconServer2 },
+  { to: '/staff/balancer', text: 'Balancer', icon: IconArrowsExchange },
   { to: '/staff/reconciliation', text: 'Reconciliation', icon: IconScale },
   { to: '/staff/audit', text: 'Staff audit log', icon: IconHistory },
 ] as const;

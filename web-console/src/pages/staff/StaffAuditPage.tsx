@@ -29,7 +29,7 @@ function Row({ event, withTenant }: { event: StaffAuditEvent; withTenant: boolea
             <span className="mono">{event.action}</span>
             {event.result === 'failure' ? <StateMark state="fault">refused</StateMark> : null}
             {event.result === 'unknown' ? <StateMark state="watch">result unknown</StateMark> : null}
-            {withTenant ? (
+            {withTenant && event.org_id ? (
               <Link className="mono" to="/staff/tenants/$org" params={{ org: event.org_id }}>
                 {event.org_id}
               </Link>
@@ -86,7 +86,7 @@ export function StaffAuditPage() {
       <PageHead
         tab="Staff audit log"
         title="Staff audit log"
-        facts={<span>Tenants see these changes in their own audit log, without the notes.</span>}
+        facts={<span>A tenant sees the changes that concern it in its own audit log, without the notes.</span>}
       />
       <StaffAudit />
     </>

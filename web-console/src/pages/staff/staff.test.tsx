@@ -36,6 +36,19 @@ it('is where a staff member lands, and searches tenants on the server', async ()
   expect(router.state.location.href).toBe('/staff/tenants?q=kanda');
 });
 
+it("shows the balancer's plan, pauses it and drains a node", async () => {
+  const { user, send } = asStaff('/staff/balancer');
+  await screen.findByText('From eu-a-1 to eu-a-2 · node lost');
+  screen.getByText(/has the only replica/);
+  screen.getByText('The cluster has no metadata leader.');
+  await user.click(screen.getByText('Pause'));
+  await send('Pause balancer', { Note: 'Maintenance' });
+  await screen.findByText('Resume');
+  await user.click(screen.getByLabelText('Drain eu-b-1'));
+  await send('Drain node', { Note: 'New disk' });
+  await screen.findByLabelText('End drain of eu-b-1');
+});
+
 it('suspends with a reason and a note, and restores', async () => {
   const { user, billing, send } = asStaff();
   await user.click(await screen.findByText('Suspend tenant'));

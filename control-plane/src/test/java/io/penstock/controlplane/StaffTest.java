@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.billing.Billing;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
@@ -14,6 +15,7 @@ import io.penstock.controlplane.testing.OddInputs;
 import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
+import io.penstock.controlplane.testing.TestingAccountService;
 import io.penstock.controlplane.testing.TestingBilling;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -91,7 +93,9 @@ class StaffTest extends ApiTest {
 
     @Test
     void everyChangeStandsInBothLogsAndNotesInTheStaffLogOnly() {
-        List<Operation> changes = operations.stream().filter(Operation::changes).toList();
+        List<Operation> changes = operations.stream()
+                .filter(operation -> operation.changes() && operation.path().contains("{org}"))
+                .toList();
         for (Operation operation : operations) {
             assertThat(call(staff, operation, Map.of()).status())
                     .as(operation.id())
@@ -140,10 +144,12 @@ class StaffTest extends ApiTest {
             assertThat(call(staff, operation, Map.of("Origin", "http://evil.test"))
                             .code())
                     .isEqualTo("csrf_failed");
-            String unknownTenant = BillingSamples.path(operation, "org_unknown");
-            assertThat(staff.call(operation.method(), unknownTenant, BillingSamples.body(operation), Map.of())
-                            .status())
-                    .isEqualTo(404);
+            if (operation.path().contains("{org}")) {
+                String unknownTenant = BillingSamples.path(operation, "org_unknown");
+                assertThat(staff.call(operation.method(), unknownTenant, BillingSamples.body(operation), Map.of())
+                                .status())
+                        .isEqualTo(404);
+            }
             if (!"DELETE".equals(operation.method())) {
                 String path = BillingSamples.path(operation, tenant.org());
                 assertThat(staff.call(operation.method(), path, Map.of("org_id", "x"), Map.of())
@@ -164,6 +170,22 @@ class StaffTest extends ApiTest {
                             .as(operation.id() + " " + odd.what())
                             .isLessThan(500));
         }
+    }
+
+    @Test
+    void changesOfAClusterReachItsBalancerAndTheStaffLog() {
+        Map<String, Object> drain = Map.of("node", "node-a", "note", "new disk");
+        assertThat(staff.post("/v1/staff/clusters/default/actions/drain", drain).status())
+                .isEqualTo(200);
+        assertThat(bean(TestingAccountService.class).clusterCommand())
+                .isEqualTo(new AccountService.ClusterCommand("default", "drain", "node-a"));
+        assertThat(staff.post("/v1/staff/clusters/mars/actions/cancel-drain", drain)
+                        .code())
+                .isEqualTo("validation_failed");
+        JsonNode log = staff.get("/v1/staff/audit").body().path("data");
+        assertThat(log.findValuesAsText("action")).startsWith("node.drain_cancelled", "node.drain_started");
+        assertThat(log.findValuesAsText("result")).startsWith("failure", "success");
+        assertThat(log.at("/1/details/node").asText()).isEqualTo("node-a");
     }
 
     @Test

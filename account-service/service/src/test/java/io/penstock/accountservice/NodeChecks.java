@@ -126,6 +126,16 @@ abstract class NodeChecks {
     }
 
     @Test
+    void aSingleNodeHasNoBalancer() {
+        assertThat(controlPlane
+                        .get("/clusters")
+                        .body()
+                        .at("/clusters/0/problem")
+                        .asText())
+                .contains("has no balancer");
+    }
+
+    @Test
     void theLedgerShowsWhoConnected() throws Exception {
         createAccountWithWorkers();
         Answer issued = issue("worker", "w1");

@@ -189,6 +189,15 @@ public interface AccountService {
     /** The capacity and use of each node that answers. */
     List<JsonNode> nodes(Reason why);
 
+    /** The balancer's plan in each region. */
+    JsonNode clusters(Reason why);
+
+    /** A request to a region's balancer; {@code node} is empty unless the action concerns a drain. */
+    record ClusterCommand(String region, String action, String node) {}
+
+    /** Returns the region with its plan. */
+    JsonNode changeCluster(Reason why, ClusterCommand command);
+
     /** No rates are sent as no field, so an account from before rates existed keeps the content of its generation. */
     private static RateLimits nullIfUnlimited(RateLimits limits) {
         return limits == null || limits.unlimited() ? null : limits;

@@ -167,4 +167,12 @@ public interface AccountServiceApi {
     @GET
     @Path("/nodes")
     Uni<Nodes> nodes(@NotBody Reason why);
+
+    @GET
+    @Path("/clusters")
+    Uni<JsonNode> clusters(@NotBody Reason why);
+
+    @POST
+    @Path("/clusters/actions")
+    Uni<JsonNode> changeCluster(@NotBody Reason why, AccountService.ClusterCommand command);
 }

@@ -191,6 +191,16 @@ public class HttpAccountService implements AccountService {
         return await(why, api.nodes(why)).nodes();
     }
 
+    @Override
+    public JsonNode clusters(Reason why) {
+        return await(why, api.clusters(why));
+    }
+
+    @Override
+    public JsonNode changeCluster(Reason why, ClusterCommand command) {
+        return await(why, api.changeCluster(why, command));
+    }
+
     private static Long seconds(Instant time) {
         return time == null ? null : time.getEpochSecond();
     }

@@ -3,7 +3,6 @@ package io.penstock.controlplane.staff;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.billingapi.Change;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Ids;
@@ -13,6 +12,7 @@ import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 
 /** The log of changes by staff. A row is written before the change is asked for, so no crash leaves a change without one. */
@@ -35,9 +35,9 @@ class StaffAudit {
     }
 
     /** Writes an event whose result is unknown, and returns its id. */
-    String begin(String org, Change change) {
-        ObjectNode details = change.form() == null ? json.createObjectNode() : json.valueToTree(change.form());
-        change.details().forEach((name, value) -> details.set(name, json.valueToTree(value)));
+    String begin(String org, String action, Object form, Map<String, ?> more) {
+        ObjectNode details = form == null ? json.createObjectNode() : json.valueToTree(form);
+        more.forEach((name, value) -> details.set(name, json.valueToTree(value)));
         String id = ids.next("evt");
         tenancy.staff(() -> database.createNativeQuery("insert into staff_audit_event"
                         + " (id, time, actor_id, actor, action, org_id, details, request_id)"
@@ -46,7 +46,7 @@ class StaffAudit {
                 .setParameter(2, clock.instant())
                 .setParameter(3, request.principal().userId())
                 .setParameter(4, request.principal().label())
-                .setParameter(5, change.action())
+                .setParameter(5, action)
                 .setParameter(6, org)
                 .setParameter(7, details.toString())
                 .setParameter(8, request.requestId())

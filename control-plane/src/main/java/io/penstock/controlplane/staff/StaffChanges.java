@@ -44,7 +44,11 @@ class StaffChanges {
 
     /** The tenant's audit log gets {@code change.details()} and nothing else of the form. */
     Response apply(String org, Change change) {
-        return forwarding.change(org, change, () -> new BothLogs(staffAudit.begin(org, change), org, change));
+        return forwarding.change(
+                org,
+                change,
+                () -> new BothLogs(
+                        staffAudit.begin(org, change.action(), change.form(), change.details()), org, change));
     }
 
     private final class BothLogs implements Change.Recorder {

@@ -39,7 +39,7 @@ import java.util.Map;
 @Produces("application/json")
 @RunOnVirtualThread
 public class TenantResource {
-    private static final int MAX_NOTE_CHARACTERS = 1000;
+    static final int MAX_NOTE_CHARACTERS = 1000;
     private static final List<String> STATES =
             List.of("active", "trialing", "past_due", "restricted", "suspended", "pending_deletion");
 

@@ -30,6 +30,7 @@ public final class BillingSamples {
                 .filter(one -> one.isStaff()
                         || "billing".equals(one.definition().at("/tags/0").asText()))
                 .filter(one -> !NOT_FORWARDED.contains(one.id()))
+                .filter(one -> !one.path().startsWith("/v1/staff/clusters"))
                 .toList();
     }
 
@@ -46,7 +47,7 @@ public final class BillingSamples {
 
     /** The path of a valid call, with the query parameters that are required. */
     public static String path(Contract.Operation operation, String org) {
-        String path = operation.path().replace("{org}", org);
+        String path = operation.path().replace("{org}", org).replace("{region}", "default");
         for (Map.Entry<String, String> id : IDS.entrySet()) {
             path = path.replace("{" + id.getKey() + "}", id.getValue());
         }

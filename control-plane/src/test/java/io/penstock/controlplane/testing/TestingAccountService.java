@@ -75,6 +75,29 @@ public class TestingAccountService implements AccountService {
         return List.of(node.put("connections", 3));
     }
 
+    private volatile ClusterCommand clusterCommand;
+
+    /** The latest request to a balancer. */
+    public ClusterCommand clusterCommand() {
+        return clusterCommand;
+    }
+
+    @Override
+    public JsonNode clusters(Reason why) {
+        reachable();
+        return BillingSamples.sample("StaffClusters");
+    }
+
+    @Override
+    public JsonNode changeCluster(Reason why, ClusterCommand command) {
+        reachable();
+        if (!command.region().equals("default")) {
+            throw ProblemException.of(ErrorCode.VALIDATION_FAILED, "Name one of these regions: default.");
+        }
+        clusterCommand = command;
+        return BillingSamples.sample("StaffCluster");
+    }
+
     public List<String> revoked() {
         return revoked;
     }

@@ -16,9 +16,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
@@ -62,6 +65,7 @@ class BalancerWireTest {
         for (int node = 3; node < 6; node++) {
             nodes.start(node);
         }
+        await("six nodes").until(() -> plan().path("nodes").size() == 6);
         JsonNode spread = awaitRest(6);
         assertThat(spread.path("nodes")).allSatisfy(node -> {
             assertThat(node.path("replicas").asInt()).isBetween(1, 5);
@@ -82,6 +86,13 @@ class BalancerWireTest {
             assertThat(plan.at("/nodes/3/replicas").asInt()).isEqualTo(6);
             assertThat(plan.path("moves")).isEmpty();
             assertThat(metricsOf(plan)).contains("penstock_balancer_obstacles{kind=\"single_replica\"} 1");
+        });
+        await("the five other nodes vote on the metadata").untilAsserted(() -> {
+            for (int node = 1; node < 6; node++) {
+                JsonNode metadata = nodes.node(node).json("raftz?group=_meta_").findPath("_meta_");
+                assertThat(metadata.path("state").asText()).isIn("LEADER", "FOLLOWER");
+                assertThat(metadata.path("quorum_needed").asInt()).isEqualTo(3);
+            }
         });
         // With a second zone gone, every group and the metadata depend on the new replicas.
         nodes.kill(2);
@@ -165,7 +176,7 @@ class BalancerWireTest {
         PublishOptions id = PublishOptions.builder().messageId(text).build();
         long sequence = await("an acknowledgement of S" + stream)
                 .pollInSameThread()
-                .pollDelay(Duration.ofMillis(5))
+                .pollDelay(Duration.ofMillis(20))
                 .ignoreExceptionsInstanceOf(IOException.class)
                 .until(
                         () -> js.publish("S" + stream, text.getBytes(StandardCharsets.UTF_8), id)
@@ -174,17 +185,30 @@ class BalancerWireTest {
         assertThat(sequence).isEqualTo(++acknowledged[stream]);
     }
 
+    private static List<String> read(JetStreamManagement management, String stream, int count) throws Exception {
+        List<String> texts = new ArrayList<>();
+        for (int sequence = 1; sequence <= count; sequence++) {
+            texts.add(new String(management.getMessage(stream, sequence).getData(), StandardCharsets.UTF_8));
+        }
+        return texts;
+    }
+
     private void verify(Future<?> writer, int streams) throws Exception {
         writing.set(false);
         writer.get();
         JetStreamManagement management = client.jetStreamManagement(
-                JetStreamOptions.builder().requestTimeout(TestingNodes.PATIENCE).build());
+                JetStreamOptions.builder().requestTimeout(Duration.ofSeconds(2)).build());
         for (int i = 0; i < streams; i++) {
-            for (long sequence = 1; sequence <= acknowledged[i]; sequence++) {
-                assertThat(management.getMessage("S" + i, sequence).getData())
-                        .asString()
-                        .isEqualTo(Long.toString(sequence));
-            }
+            String stream = "S" + i;
+            List<String> sent = LongStream.rangeClosed(1, acknowledged[i])
+                    .mapToObj(Long::toString)
+                    .toList();
+            // Leadership may be returning to the preferred leader.
+            List<String> stored = await("the messages of " + stream)
+                    .pollDelay(Duration.ZERO)
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> read(management, stream, sent.size()), any -> true);
+            assertThat(stored).isEqualTo(sent);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.penstock.admin;
 
 import io.penstock.admin.backup.BackupCommand;
+import io.penstock.admin.cluster.ClusterCommand;
 import io.penstock.admin.keys.KeysCommand;
 import io.penstock.admin.kubernetes.ZoneCommand;
 import io.penstock.admin.realm.RealmCommand;
@@ -12,7 +13,13 @@ import picocli.CommandLine.Command;
 @Command(
         name = "penstock-admin",
         description = "Operates a Penstock installation.",
-        subcommands = {BackupCommand.class, KeysCommand.class, TrustCommand.class, RealmCommand.class, ZoneCommand.class
+        subcommands = {
+            BackupCommand.class,
+            ClusterCommand.class,
+            KeysCommand.class,
+            TrustCommand.class,
+            RealmCommand.class,
+            ZoneCommand.class
         })
 public final class Main {
     private Main() {}

@@ -22,6 +22,7 @@ public final class SystemAccount {
         Permissions permissions = new Permissions(
                 new Permissions.Rules(
                         List.of(
+                                "$JS.API.META.BALANCER.*",
                                 "$SYS.REQ.CLAIMS.UPDATE",
                                 "$SYS.REQ.CLAIMS.DELETE",
                                 "$SYS.REQ.CLAIMS.LIST",

@@ -204,6 +204,18 @@ public final class SystemConnection implements NodeClaims {
         return change("$SYS.REQ.CLAIMS.DELETE", deletionJwt);
     }
 
+    /** Sends a request to this region's balancer; empty if no metadata leader answers. */
+    Optional<byte[]> askBalancer(String action, String node, Duration limit) {
+        byte[] body = JsonNodeFactory.instance
+                .objectNode()
+                .put("cluster", target.alone() ? "" : target.region())
+                .put("node", node)
+                .toString()
+                .getBytes(StandardCharsets.UTF_8);
+        return gather(open(), "$JS.API.META.BALANCER." + action, body, _ -> true, 1, limit).stream()
+                .findFirst();
+    }
+
     private Outcome change(String subject, String jwt) {
         Set<String> expected = nodes;
         byte[] body = jwt.getBytes(StandardCharsets.US_ASCII);

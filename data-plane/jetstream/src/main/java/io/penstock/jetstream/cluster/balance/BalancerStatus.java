@@ -47,7 +47,7 @@ public record BalancerStatus(
         BALANCED
     }
 
-    /** A node; {@code drain} is {@code none}, {@code draining} or {@code drained}. */
+    /** A node; its drain is "none", "draining" or "drained". */
     public record NodeView(
             @JsonProperty("name") String name,
             @JsonProperty("zone") String zone,

@@ -90,11 +90,15 @@ final class Planner {
      * @return null if the move goes on
      */
     private static Move.Reason reasonToCancel(Group to, boolean own) {
-        long gone = to.target.stream().filter(node -> own ? !node.online() : node.presence == Plan.Presence.LOST).count();
+        long gone = to.target.stream()
+                .filter(node -> own ? !node.online() : node.presence == Plan.Presence.LOST)
+                .count();
         if (to.leader == null && gone * 2 >= to.target.size()) {
             return Move.Reason.NODE_LOST;
         }
-        return own && to.target.stream().anyMatch(node -> node.online() && node.use() > 1) ? Move.Reason.DISK_FULL : null;
+        return own && to.target.stream().anyMatch(node -> node.online() && node.use() > 1)
+                ? Move.Reason.DISK_FULL
+                : null;
     }
 
     private Move.Reason reason(Move.Key key) {

@@ -1,11 +1,11 @@
 package io.penstock.jetstream.cluster.balance;
 
-import java.util.Map;
-import java.util.HashMap;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.rpc.NodeLoad.Size;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Plans the required moves: away from nodes that are lost, removed or draining, and for groups that lack a replica. */
@@ -58,7 +58,7 @@ final class Replacement {
                 .filter(node -> reasonToLeave(group, node) != null)
                 .sorted(Comparator.comparing((Node node) -> !node.is(NodeEntry.State.REMOVED))
                         .thenComparing(node -> planner.paused && !node.is(NodeEntry.State.DRAINING))
-.thenComparing(Node::online))
+                        .thenComparing(Node::online))
                 .toList();
         boolean copying = group.leader != null
                 && group.target.stream()
@@ -81,10 +81,14 @@ final class Replacement {
     /** A node's zone tag may change after its groups were placed. */
     private void reportSharedZone(Group group) {
         Map<String, Node> byZone = new HashMap<>();
-        for (Node node : group.target.stream().sorted(Comparator.comparing(each -> each.name)).toList()) {
+        for (Node node : group.target.stream()
+                .sorted(Comparator.comparing(each -> each.name))
+                .toList()) {
             Node other = node.zone.isEmpty() ? null : byZone.put(node.zone, node);
             if (other != null) {
-                planner.blocked(Obstacle.Kind.NO_NODE, node,
+                planner.blocked(
+                        Obstacle.Kind.NO_NODE,
+                        node,
                         "%s and %s hold replicas of the same streams in zone %s. Correct the tags, or drain one of them."
                                 .formatted(other.name, node.name, node.zone));
             }

@@ -37,8 +37,8 @@ final class LoopLoad {
 
     private static final int MAX_LISTED_MOVING = 256;
 
-/** Half of what a move can hand over. A stream with more moves only with its group. */
-private static final long MAX_HANDOVER_BYTES = 32L << 20;
+    /** Half of what a move can hand over. A stream with more moves only with its group. */
+    private static final long MAX_HANDOVER_BYTES = 32L << 20;
 
     /** A loop that is less busy keeps no counter for each stream. */
     private static final double IDLE = 0.1;
@@ -164,9 +164,9 @@ private static final long MAX_HANDOVER_BYTES = 32L << 20;
             Sample sample = new Sample(stream.account(), assigned.stream(), own, recent);
             if (assigned.target().isEmpty() && assigned.group().equals(name)) {
                 if (handoverBytes(stream, state) > MAX_HANDOVER_BYTES) {
-return;
-}
-keepTop(largest, sample);
+                    return;
+                }
+                keepTop(largest, sample);
                 if (recent > 0) {
                     keepTop(busiest, sample);
                 }

@@ -49,7 +49,8 @@ public final class MetaVoters {
             }
         }
         // Lost members add no seats, or replacements would leave dead voters behind.
-        int staying = (int) members.stream().filter(node -> !lost.contains(node)).count();
+        int staying =
+                (int) members.stream().filter(node -> !lost.contains(node)).count();
         int counted = Math.min(members.size(), Math.max(Math.max(3, staying), voters.size() | 1));
         int wanted = Math.min(MAX_VOTERS, counted % 2 == 0 ? counted - 1 : counted);
         List<String> candidates = members.stream()

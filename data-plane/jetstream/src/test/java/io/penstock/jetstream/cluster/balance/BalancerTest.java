@@ -1,6 +1,5 @@
 package io.penstock.jetstream.cluster.balance;
 
-import java.util.stream.Stream;
 import static io.penstock.jetstream.cluster.balance.TestingFleet.GIB;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The balancer's rules, one at a time. A round is a minute, and a node holds 1,000 GiB. */
@@ -210,7 +210,8 @@ class BalancerTest {
         fleet.addNodes(2);
         Set<String> lost = Set.of("n0", "n1");
         List<Replica> replicas = Stream.of("n1", "n2", "n3")
-                .map(node -> new Replica(node, true, false, true, 0, 0, lost.contains(node))).toList();
+                .map(node -> new Replica(node, true, false, true, 0, 0, lost.contains(node)))
+                .toList();
 
         MetaVoters.Seats seats = MetaVoters.of(fleet.state(), replicas, "az:", node -> !lost.contains(node), lost);
 
@@ -223,7 +224,8 @@ class BalancerTest {
         fleet.addStream(fleet.addGroup("n0", "n1", "n3"), GIB);
         Observation seen = fleet.history.observe(fleet.state(), Map.of(), 0);
 
-        assertThat(Balancer.plan(seen, "az:", 0).obstacles()).extracting(Obstacle::message)
+        assertThat(Balancer.plan(seen, "az:", 0).obstacles())
+                .extracting(Obstacle::message)
                 .anyMatch(message -> message.startsWith("n0 and n3 hold replicas of the same streams in zone az:0."));
     }
 

@@ -1,0 +1,34 @@
+package io.penstock.accountservice.admin;
+
+import io.penstock.accountservice.statement.CalledByOperator;
+import io.penstock.accountservice.statement.CurrentStatement;
+import io.penstock.accountservice.sync.Balancers;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+
+/** The regions' balancers, for {@code penstock-admin}. */
+@Path("/internal/v1/admin/clusters")
+@CalledByOperator
+@RunOnVirtualThread
+public class AdminClusterResource {
+    private final Balancers balancers;
+    private final CurrentStatement statement;
+
+    AdminClusterResource(Balancers balancers, CurrentStatement statement) {
+        this.balancers = balancers;
+        this.statement = statement;
+    }
+
+    @GET
+    public Balancers.Clusters get() {
+        return balancers.read();
+    }
+
+    @POST
+    @Path("/actions")
+    public Balancers.Cluster act(Balancers.Command command) {
+        return balancers.apply(statement.get(), command);
+    }
+}

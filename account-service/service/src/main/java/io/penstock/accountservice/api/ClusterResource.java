@@ -1,0 +1,32 @@
+package io.penstock.accountservice.api;
+
+import io.penstock.accountservice.statement.CurrentStatement;
+import io.penstock.accountservice.sync.Balancers;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+
+/** The regions' balancers, for the staff area. */
+@Path("/internal/v1/clusters")
+@RunOnVirtualThread
+public class ClusterResource {
+    private final Balancers balancers;
+    private final CurrentStatement statement;
+
+    ClusterResource(Balancers balancers, CurrentStatement statement) {
+        this.balancers = balancers;
+        this.statement = statement;
+    }
+
+    @GET
+    public Balancers.Clusters get() {
+        return balancers.read();
+    }
+
+    @POST
+    @Path("/actions")
+    public Balancers.Cluster act(Balancers.Command command) {
+        return balancers.apply(statement.get(), command);
+    }
+}
