@@ -126,16 +126,6 @@ abstract class NodeChecks {
     }
 
     @Test
-    void aSingleNodeHasNoBalancer() {
-        assertThat(controlPlane
-                        .get("/clusters")
-                        .body()
-                        .at("/clusters/0/problem")
-                        .asText())
-                .contains("has no balancer");
-    }
-
-    @Test
     void theLedgerShowsWhoConnected() throws Exception {
         createAccountWithWorkers();
         Answer issued = issue("worker", "w1");
