@@ -18,13 +18,19 @@ class ConnectFeed {
     /** Covers the second for which account-service collects events, and a difference of the clocks. */
     private static final Duration OVERLAP = Duration.ofSeconds(5);
 
-    private final AccountService accountService;
+    /** After so long without a complete list of traffic, idle accounts are sampled again. */
+private static final Duration MAX_UNCOVERED = Duration.ofMinutes(2);
+
+private final AccountService accountService;
     private final SampleQueue queue;
     private final Ids ids;
     private final Clock clock;
     private final Duration interval;
     private volatile Instant since;
     private volatile boolean coversTraffic;
+
+/** When traffic was last covered; null before that, and once the idle accounts were woken. */
+private volatile Instant coveredAt;
 
     ConnectFeed(AccountService accountService, SampleQueue queue, Ids ids, HistoryConfig config, Clock clock) {
         this.accountService = accountService;
@@ -50,6 +56,12 @@ class ConnectFeed {
         } catch (RuntimeException failed) {
             coversTraffic = false;
             LOG.debugf("cannot ask who connected, will retry: %s", failed.toString());
+        }
+        if (coversTraffic) {
+            coveredAt = asked;
+        } else if (coveredAt != null && asked.isAfter(coveredAt.plus(MAX_UNCOVERED))) {
+            queue.wakeAll(asked.plus(interval));
+            coveredAt = null;
         }
     }
 

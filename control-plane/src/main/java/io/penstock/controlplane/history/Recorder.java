@@ -69,6 +69,9 @@ class Recorder {
     void postpone(SampleQueue.Task task, SampleQueue.Next next, Instant now) {
         tenancy.runAs(task.orgId(), scope -> {
             if (queue.finish(task, next)) {
+                if (next.failures() > 1) {
+                    store.endContinuity(task.accountId(), now);
+                }
                 rollups.expire(task.accountId(), now);
             }
             return null;

@@ -80,6 +80,15 @@ class SampleStore {
         remember(accountId, sample.snapshot());
     }
 
+    /** Makes the sample overdue from now on, so that an idle account's outage shows as a gap too. */
+    void endContinuity(String accountId, Instant now) {
+        database.createNativeQuery("update account_sample set continues_until = least(continues_until, ?2)"
+                        + " where account_id = ?1 and idle_since < taken_at")
+                .setParameter(1, accountId)
+                .setParameter(2, now)
+                .executeUpdate();
+    }
+
     /** A document that cannot be read counts as none, and the next sample replaces it. */
     private Optional<Snapshot> decode(String accountId, byte[] document) {
         try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(document))) {

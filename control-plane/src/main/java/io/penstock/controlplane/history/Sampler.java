@@ -84,6 +84,11 @@ public class Sampler {
             sampled.fire(new Sampled(task.orgId(), sample));
         } catch (RuntimeException failed) {
             LOG.warnf(failed, "an observer failed on the sample of %s", task.accountId());
+            // Alert rules keep an account awake, and they may not have run.
+            tenancy.runAs(task.orgId(), _ -> {
+                queue.wake(task.accountId(), clock.instant().plus(recorder.pace().interval()));
+                return null;
+            });
         }
     }
 

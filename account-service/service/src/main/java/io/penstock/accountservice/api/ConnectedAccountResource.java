@@ -45,7 +45,7 @@ public class ConnectedAccountResource {
         Instant from = Instant.ofEpochSecond(since);
         List<SystemConnection> regions = traffic ? system.connected() : List.of();
         Set<String> active = new HashSet<>();
-        boolean complete = !regions.isEmpty();
+        boolean complete = !regions.isEmpty() && regions.size() == system.all().size();
         for (SystemConnection region : regions) {
             SystemConnection.Activity activity = region.activity(Duration.between(from, clock.instant()));
             active.addAll(activity.publicKeys());

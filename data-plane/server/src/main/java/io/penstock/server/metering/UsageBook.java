@@ -16,8 +16,8 @@ import java.util.Map;
  */
 final class UsageBook {
     static final int ACCOUNTS_PER_REPORT = 500;
-    /** An account that only keeps its stored bytes is reported once in so many rounds. */
-    static final int QUIET_ROUNDS = 12;
+    /** An account that only keeps its stored bytes is reported once in this time. */
+static final long QUIET_MILLIS = 60_000;
 
     private static final long HOUR_MILLIS = 3_600_000;
 
@@ -61,7 +61,7 @@ final class UsageBook {
     private final Map<String, Entry> entries = new HashMap<>();
     private long sampled;
     private long sequence;
-    private long round;
+    
 
     UsageBook(Boot boot) {
         this.boot = boot;
@@ -77,16 +77,21 @@ final class UsageBook {
         storage.keySet().forEach(this::open);
         // Billing counts by the hour, and closes a month soon after its last hour.
         boolean newHour = time / HOUR_MILLIS != sampled / HOUR_MILLIS;
-        round++;
+        
         entries.forEach((account, entry) -> entry.add(
                 time,
                 growth.getOrDefault(account, MeterReading.ZERO),
                 storage.getOrDefault(account, Stored.NONE),
-                newHour || (account.hashCode() + round) % QUIET_ROUNDS == 0));
+                newHour || quietPeriod(account, time) != quietPeriod(account, sampled)));
         entries.values()
                 .removeIf(entry ->
                         !entry.changed && !growth.containsKey(entry.account) && !storage.containsKey(entry.account));
         sampled = time;
+    }
+
+    /** Each account's periods begin at a time of their own, which spreads the reports. */
+    private static long quietPeriod(String account, long time) {
+        return Math.floorDiv(time + 1_000L * account.hashCode(), QUIET_MILLIS);
     }
 
     /** Has the next reports include the quiet accounts too. */

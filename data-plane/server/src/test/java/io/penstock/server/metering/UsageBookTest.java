@@ -68,7 +68,7 @@ class UsageBookTest {
         acknowledge();
         long reported = 5_000;
         int reports = 0;
-        for (long time = 10_000; time < 10_000 + 3 * UsageBook.QUIET_ROUNDS * 5_000; time += 5_000) {
+        for (long time = 10_000; time < 10_000 + 3 * UsageBook.QUIET_MILLIS; time += 5_000) {
             store(time, 10);
             if (book.waiting() > 0) {
                 Line line = acknowledge();
