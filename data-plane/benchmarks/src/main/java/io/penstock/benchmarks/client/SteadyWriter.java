@@ -9,7 +9,7 @@ import java.util.function.LongFunction;
 
 /** Publishes 10 MB a second without waiting for acknowledgements, and counts them. */
 public final class SteadyWriter implements AutoCloseable {
-    private static final double BYTES_PER_SECOND = 10e6;
+    public static final double BYTES_PER_SECOND = 10e6;
 
     private final ApiConnection connection;
     private final AtomicLong sent = new AtomicLong();

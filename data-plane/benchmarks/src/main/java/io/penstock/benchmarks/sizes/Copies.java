@@ -1,5 +1,6 @@
 package io.penstock.benchmarks.sizes;
 
+import io.penstock.benchmarks.client.SteadyWriter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.benchmarks.client.Api;
@@ -84,7 +85,7 @@ public final class Copies {
     private String underWrites(ApiConnection source, String holder, Trial.Preparation<Copies> operation)
             throws IOException, InterruptedException {
         long before = last(new Session(source).ask("STREAM.INFO." + STREAM, ""));
-        try (SteadyWriter writer = new SteadyWriter(source, STREAM, MESSAGE_BYTES);
+        try (SteadyWriter writer = new SteadyWriter(source, _ -> STREAM, MESSAGE_BYTES);
                 Session session = open(holder)) {
             operation.run(this);
             long acknowledged = before + writer.finish();
