@@ -19,9 +19,9 @@ class ConnectFeed {
     private static final Duration OVERLAP = Duration.ofSeconds(5);
 
     /** After so long without a complete list of traffic, idle accounts are sampled again. */
-private static final Duration MAX_UNCOVERED = Duration.ofMinutes(2);
+    private static final Duration MAX_UNCOVERED = Duration.ofMinutes(2);
 
-private final AccountService accountService;
+    private final AccountService accountService;
     private final SampleQueue queue;
     private final Ids ids;
     private final Clock clock;
@@ -29,8 +29,8 @@ private final AccountService accountService;
     private volatile Instant since;
     private volatile boolean coversTraffic;
 
-/** When traffic was last covered; null before that, and once the idle accounts were woken. */
-private volatile Instant coveredAt;
+    /** When traffic was last covered; null before that, and once the idle accounts were woken. */
+    private volatile Instant coveredAt;
 
     ConnectFeed(AccountService accountService, SampleQueue queue, Ids ids, HistoryConfig config, Clock clock) {
         this.accountService = accountService;

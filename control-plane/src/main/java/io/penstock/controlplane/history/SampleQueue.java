@@ -108,20 +108,22 @@ class SampleQueue {
 
     /** Notes that a client connected to these accounts after {@code since}, and wakes those due later than {@code dueAfter}. */
     void connected(List<String> accountIds, Instant since, Instant dueAfter) {
-        tenancy.worker(() -> database.createNativeQuery("update sample_task set quiet_until = coalesce(quiet_until, ?2),"
-                        + " woken = woken or due_at > ?3 or (not large and leased_until > 'epoch')"
-                        + " where account_id in (select account_id from sample_task where account_id = any (?1)"
-                        + " and (quiet_until is null or (not woken and due_at > ?3)) for update skip locked)")
-                .setParameter(1, accountIds.toArray(String[]::new))
-                .setParameter(2, since)
-                .setParameter(3, dueAfter)
-                .executeUpdate());
+        tenancy.worker(
+                () -> database.createNativeQuery("update sample_task set quiet_until = coalesce(quiet_until, ?2),"
+                                + " woken = woken or due_at > ?3 or (not large and leased_until > 'epoch')"
+                                + " where account_id in (select account_id from sample_task where account_id = any (?1)"
+                                + " and (quiet_until is null or (not woken and due_at > ?3)) for update skip locked)")
+                        .setParameter(1, accountIds.toArray(String[]::new))
+                        .setParameter(2, since)
+                        .setParameter(3, dueAfter)
+                        .executeUpdate());
     }
 
     /** Wakes every account that is due later than {@code dueAfter}. */
     void wakeAll(Instant dueAfter) {
-        tenancy.worker(() -> database.createNativeQuery("update sample_task set woken = true where account_id in"
-                        + " (select account_id from sample_task where not woken and due_at > ?1 for update skip locked)")
+        tenancy.worker(() -> database.createNativeQuery(
+                        "update sample_task set woken = true where account_id in"
+                                + " (select account_id from sample_task where not woken and due_at > ?1 for update skip locked)")
                 .setParameter(1, dueAfter)
                 .executeUpdate());
     }

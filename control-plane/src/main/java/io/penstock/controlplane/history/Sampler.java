@@ -86,7 +86,8 @@ public class Sampler {
             LOG.warnf(failed, "an observer failed on the sample of %s", task.accountId());
             // Alert rules keep an account awake, and they may not have run.
             tenancy.runAs(task.orgId(), _ -> {
-                queue.wake(task.accountId(), clock.instant().plus(recorder.pace().interval()));
+                queue.wake(
+                        task.accountId(), clock.instant().plus(recorder.pace().interval()));
                 return null;
             });
         }

@@ -1,10 +1,10 @@
 package io.penstock.benchmarks.sizes;
 
-import io.penstock.benchmarks.client.SteadyWriter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.benchmarks.client.Api;
 import io.penstock.benchmarks.client.ApiConnection;
+import io.penstock.benchmarks.client.SteadyWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

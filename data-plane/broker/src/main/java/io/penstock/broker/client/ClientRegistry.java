@@ -101,11 +101,13 @@ public final class ClientRegistry {
         connections.remove(connection.id(), connection);
         BrokerOptions options = node.options();
         // The control plane opens and closes many connections, which would push the tenants' out of the list.
-        if (reason != ClosedReason.CLIENT_CLOSED || connection.account() == null || !connection.identity().management()) {
+        if (reason != ClosedReason.CLIENT_CLOSED
+                || connection.account() == null
+                || !connection.identity().management()) {
             closed.add(
-                Snapshots.ofClosed(connection, reason),
-                options.maxClosedClients(),
-                options.maxSubscriptionMemory() / 4);
+                    Snapshots.ofClosed(connection, reason),
+                    options.maxClosedClients(),
+                    options.maxSubscriptionMemory() / 4);
         }
         connection.log("Client connection closed: {}", reason.text());
         if (connection.account() != null) {

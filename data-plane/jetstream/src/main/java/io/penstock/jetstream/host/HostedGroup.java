@@ -230,11 +230,11 @@ public final class HostedGroup {
     }
 
     /** Whether this replica is current and has a usable copy of every stream. */
-public boolean caughtUp() {
-return applier.current() && !repairs.replacing();
-}
+    public boolean caughtUp() {
+        return applier.current() && !repairs.replacing();
+    }
 
-/** Whether this node leads the group and has started all its streams. */
+    /** Whether this node leads the group and has started all its streams. */
     public boolean leadsAllStreams() {
         return leading() && !reconciler.takingOver();
     }

@@ -29,8 +29,8 @@ public interface Copies {
     CompletionStage<byte[]> read(String file, long offset);
 
     /** Keeps snapshots from trusting a stream's files, also after a restart. */
-void markDiverged(long id);
+    void markDiverged(long id);
 
-/** Deletes what interrupted snapshots and repairs have left. */
+    /** Deletes what interrupted snapshots and repairs have left. */
     void discardUnfinished() throws IOException;
 }

@@ -206,11 +206,11 @@ public final class GroupCopies implements Copies {
 
     @Override
     public void markDiverged(long id) {
-transfer.markDiverged(id);
-}
+        transfer.markDiverged(id);
+    }
 
-@Override
-public void discardUnfinished() throws IOException {
+    @Override
+    public void discardUnfinished() throws IOException {
         transfer.discardUnfinished();
     }
 

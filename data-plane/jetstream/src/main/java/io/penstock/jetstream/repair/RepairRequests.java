@@ -26,7 +26,10 @@ public final class RepairRequests {
     }
 
     private static CompletionStage<byte[]> copy(GroupContext group, Copies copies, PeerQuestion question) {
-        if (copies == null || !group.leading() || group.streams().repairing(question.stream()) || group.streams().diverged(question.stream())) {
+        if (copies == null
+                || !group.leading()
+                || group.streams().repairing(question.stream())
+                || group.streams().diverged(question.stream())) {
             return PeerQuestion.failed("has no sound copy to give");
         }
         return question.kind() == PeerQuestion.Kind.DESCRIBE

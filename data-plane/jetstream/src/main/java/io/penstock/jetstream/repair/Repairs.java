@@ -133,9 +133,9 @@ public final class Repairs {
     /** A stream differs from the majority of its replicas. */
     public void diverged(long id) {
         want(id, Purpose.REPLACE, "differs from the other replicas");
-if (copies != null) {
-copies.markDiverged(id);
-}
+        if (copies != null) {
+            copies.markDiverged(id);
+        }
     }
 
     /** A stream is to be fetched from another replica. */
@@ -197,7 +197,7 @@ copies.markDiverged(id);
         StreamSet streams = group.streams();
         wanted.entrySet().removeIf(e -> e.getValue().purpose == Purpose.MEND && streams.get(e.getKey()) == null);
         replacing = wanted.values().stream().anyMatch(need -> need.purpose == Purpose.REPLACE);
-if (wanted.isEmpty() || group.isStopped()) {
+        if (wanted.isEmpty() || group.isStopped()) {
             discardUnfinished();
             return;
         }

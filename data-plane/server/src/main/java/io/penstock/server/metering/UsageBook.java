@@ -17,7 +17,7 @@ import java.util.Map;
 final class UsageBook {
     static final int ACCOUNTS_PER_REPORT = 500;
     /** An account that only keeps its stored bytes is reported once in this time. */
-static final long QUIET_MILLIS = 60_000;
+    static final long QUIET_MILLIS = 60_000;
 
     private static final long HOUR_MILLIS = 3_600_000;
 
@@ -61,7 +61,6 @@ static final long QUIET_MILLIS = 60_000;
     private final Map<String, Entry> entries = new HashMap<>();
     private long sampled;
     private long sequence;
-    
 
     UsageBook(Boot boot) {
         this.boot = boot;
@@ -77,7 +76,7 @@ static final long QUIET_MILLIS = 60_000;
         storage.keySet().forEach(this::open);
         // Billing counts by the hour, and closes a month soon after its last hour.
         boolean newHour = time / HOUR_MILLIS != sampled / HOUR_MILLIS;
-        
+
         entries.forEach((account, entry) -> entry.add(
                 time,
                 growth.getOrDefault(account, MeterReading.ZERO),

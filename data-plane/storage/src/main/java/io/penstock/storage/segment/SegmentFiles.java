@@ -19,9 +19,9 @@ public final class SegmentFiles {
     public static final String ERASED = "erased";
 
     /** An empty file in the directory of a stream that differs from the other replicas. */
-public static final String DIVERGED = "diverged";
+    public static final String DIVERGED = "diverged";
 
-private SegmentFiles() {}
+    private SegmentFiles() {}
 
     public static String name(long id, boolean packed) {
         return name(id, packed ? PACKED : PLAIN);
@@ -83,7 +83,7 @@ private SegmentFiles() {}
     }
 
     /** Creates an empty file, which the next checkpoint makes durable. */
-public static void mark(Disk disk, Path mark, StorageListener events) {
+    public static void mark(Disk disk, Path mark, StorageListener events) {
         try {
             if (!disk.exists(mark)) {
                 disk.open(mark).close();

@@ -34,9 +34,9 @@ final class StagedStream {
     private static final int MAX_UNSAVED_SEGMENTS = 4;
 
     /** A copy leaves more free than the reserve below which the node refuses publishes. */
-private static final long MAX_RESERVE_BYTES = 512L << 20;
+    private static final long MAX_RESERVE_BYTES = 512L << 20;
 
-private final StoreContext context;
+    private final StoreContext context;
     private final Path own;
     private final Path directory;
     private final Path progress;
@@ -165,7 +165,8 @@ private final StoreContext context;
     Manifest.BlockEntry write(SegmentLayout layout, byte[] bytes, boolean compress) throws IOException {
         long reserve = Math.min(MAX_RESERVE_BYTES, context.disk.totalSpace(directory) / 16);
         if (context.disk.usableSpace(directory) - bytes.length < reserve) {
-            throw new IOException("no room for the copy of " + own + ": enlarge the disk, or start this node with an empty store");
+            throw new IOException(
+                    "no room for the copy of " + own + ": enlarge the disk, or start this node with an empty store");
         }
         long id = layout.entry().id();
         int fileBytes;

@@ -26,7 +26,7 @@ final class StoreFiles {
         known.add(Manifest.NAME);
         known.add(Manifest.COPY);
         known.add(SegmentFiles.ERASED);
-known.add(SegmentFiles.DIVERGED);
+        known.add(SegmentFiles.DIVERGED);
         for (Manifest.BlockEntry block : manifest.blocks()) {
             known.add(block.segmentName());
             known.add(SegmentFiles.indexName(block.id()));
@@ -47,7 +47,8 @@ known.add(SegmentFiles.DIVERGED);
                 || ChunkTable.isChunkFile(name)
                 || name.equals(Manifest.NAME + Manifest.TEMPORARY)
                 || name.equals(Manifest.COPY + Manifest.TEMPORARY)
-                || name.equals(SegmentFiles.ERASED) || name.equals(SegmentFiles.DIVERGED);
+                || name.equals(SegmentFiles.ERASED)
+                || name.equals(SegmentFiles.DIVERGED);
         if (ours && !context.disk.isDirectory(path)) {
             context.disk.delete(path);
         } else {

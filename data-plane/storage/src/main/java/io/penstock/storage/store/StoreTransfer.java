@@ -138,7 +138,7 @@ public final class StoreTransfer {
             String name = stream.name();
             StagedStream staged = new StagedStream(context, root, incoming, name);
             boolean diverged = context.disk.exists(staged.own().resolve(SegmentFiles.DIVERGED));
-Manifest own = diverged ? null : ownCheckpoint(staged.own());
+            Manifest own = diverged ? null : ownCheckpoint(staged.own());
             long before = done;
             LongConsumer progress = bytes -> source.progress(before + Math.min(bytes, stream.bytes()), total);
             if (own != null && CheckpointSummary.of(name, own).covers(stream, source.snapshotIndex())) {

@@ -124,7 +124,9 @@ class StoreTransferTest {
 
         target.transfer().installOne(target.transfer().fetchOne(one, StoreTransfer.Purpose.MEND, throttle));
 
-        assertThat(throttle.fetchedBytes()).as("one segment and the subject runs").isBetween(1L, 4500L);
+        assertThat(throttle.fetchedBytes())
+                .as("one segment and the subject runs")
+                .isBetween(1L, 4500L);
         assertThat(there.files())
                 .filteredOn(p -> p.toString().matches(".*quarantine.*seg"))
                 .hasSize(1);

@@ -1,13 +1,13 @@
 package io.penstock.consensus.raft.group;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
-import java.util.Set;
 import io.penstock.consensus.raft.membership.Members;
 import io.penstock.consensus.raft.rpc.FollowerProgress;
 import io.penstock.storage.journal.JournalGroup;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Decides whether a group keeps its log for a replica that is away, behind or fetching a snapshot. SOFAJRaft truncates
@@ -60,7 +60,9 @@ final class LogRetention {
     /** A node whose journal is damaged reads the voters from the mark. */
     private boolean markHasPresentVoters() {
         SnapshotMeta mark = state.marks().last();
-        return mark != null && Set.copyOf(Members.of(mark).voters()).equals(Set.copyOf(state.members().voters()));
+        return mark != null
+                && Set.copyOf(Members.of(mark).voters())
+                        .equals(Set.copyOf(state.members().voters()));
     }
 
     /** The journal that may be kept for a replica; 0 when it needs none, or needs entries that are already gone. */

@@ -32,7 +32,6 @@ import org.slf4j.LoggerFactory;
 public final class LinkRpcClient implements RpcClient {
     private static final Logger LOG = LoggerFactory.getLogger(LinkRpcClient.class);
 
-    
     /** A follower that is further behind gets its entries from the disk. */
     private static final int MAX_ENTRIES_BEHIND = 64;
 
