@@ -16,11 +16,11 @@ const SIZES = (process.env.PENSTOCK_BENCH_ACCOUNTS ?? '1000,10000')
   .map(Number)
   .sort((a, b) => a - b);
 const SECONDS = Number(process.env.PENSTOCK_BENCH_SECONDS ?? 120);
-const WARM_UP_SECONDS = Math.min(60, SECONDS);
-const CALLS_PER_SECOND = 20;
+const WARM_UP_SECONDS = Math.min(30, SECONDS);
+const CALLS_PER_SECOND = 10;
 const PUBLISH_EVERY_SECONDS = 10;
 /** Of the active accounts, and as many of the idle ones. */
-const HISTORIES = 250;
+const HISTORIES = 100;
 const READS = ['/streams', '/streams/S', '/streams/S/consumers/C', '/connect-info'];
 
 interface Service {
