@@ -117,7 +117,8 @@ final class CatchUpCommand implements Callable<Integer> {
             }
             double seconds = (System.nanoTime() - begin) / 1e9;
             long owed = (writer.stored() - before) * size + (kind == Case.EMPTY ? held : 0);
-            long written = Proc.writtenBytes(follower.pid());
+            // Not write_bytes, which counts a whole large folio for each small write into it.
+            long written = Proc.writtenChars(follower.pid());
             writer.finish();
             return "%,d MiB held: current after %.1f s; wrote %,d MiB for %,d MiB (%.1f times); %s"
                     .formatted(held >> 20, seconds, written >> 20, owed >> 20, (double) written / owed, writer);

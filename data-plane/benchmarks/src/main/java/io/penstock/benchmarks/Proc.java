@@ -51,11 +51,6 @@ final class Proc {
         return field(pid, "io", "wchar:");
     }
 
-    /** Bytes that the process has caused to be written to disks. */
-    static long writtenBytes(long pid) throws IOException {
-        return field(pid, "io", "write_bytes:");
-    }
-
     private static long status(long pid, String key) throws IOException {
         return field(pid, "status", key);
     }

@@ -29,6 +29,9 @@ final class SegmentWriter {
     /** The next segment is prepared once this part of the present one is full. */
     private static final int PREPARE_PART = 4;
 
+    /** With larger batches, as when a replica catches up, writing zeros first costs more than it saves. */
+    private static final long MAX_PREPARED_BYTES_PER_FORCE = 128 << 10;
+
     /** Unforced bytes are written back in steps of this part of a segment, if such a step is at least a buffer. */
     private static final int WRITE_BACK_PART = 8;
 
@@ -51,6 +54,9 @@ final class SegmentWriter {
 
     /** Where the buffer's first byte goes. */
     private long written;
+
+    /** Syncs of the current segment. */
+    private long forces;
 
     /** Bytes of the current segment that are on disk. */
     private long synced;
@@ -161,6 +167,7 @@ final class SegmentWriter {
         writtenBack = 0;
         current.file.force();
         synced = written;
+        forces++;
     }
 
     /** Removes what was put since {@link #begin}; when this fails the journal must stop. */
@@ -194,6 +201,7 @@ final class SegmentWriter {
         long beforeWritten = written;
         long beforeSynced = synced;
         current = next;
+        forces = 0;
         written = 0;
         synced = 0;
         try {
@@ -242,7 +250,8 @@ final class SegmentWriter {
 
     /** Has a file made for the next segment when it will soon be needed and there is none. */
     void prepare() {
-        if (preparer != null && spares.isEmpty() && written > options.segmentBytes() / PREPARE_PART) {
+        boolean bulk = written > MAX_PREPARED_BYTES_PER_FORCE * forces;
+        if (preparer != null && !bulk && spares.isEmpty() && written > options.segmentBytes() / PREPARE_PART) {
             preparer.want(current.number + 1);
         }
     }
