@@ -1,5 +1,6 @@
 package io.penstock.jetstream;
 
+import io.penstock.jetstream.cluster.meta.MetaMachine;
 import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.Answers.replicas;
 import static io.penstock.jetstream.TestingMembers.SECOND;
@@ -68,6 +69,7 @@ class ClusterTest {
         cluster.nodes.run(12 * SECOND);
         // A simulated follower does not forget its leader by itself; a leader steps down.
         cluster.nodes.moveLeader(group, "n3");
+        cluster.nodes.moveLeader(MetaMachine.GROUP, "n3");
         cluster.nodes.run(SECOND);
         cluster.crash("n1", true);
         cluster.crash("n2", false);
