@@ -62,8 +62,8 @@ class ServiceStart {
     private void event(Message message) {
         if (message.getSubject().endsWith(".JS.AUDIT")) {
             changes.accept(message.getSubject(), message.getData());
-        } else if (message.getReplyTo() == null) {
-            // Events with a reply subject are about management connections, which the ledger does not list.
+        } else if (message.getReplyTo() == null || !message.getReplyTo().startsWith("_INBOX._penstock.")) {
+            // Events with that reply subject are about management connections, which the ledger does not list.
             evidence.accept(message.getSubject(), message.getData());
         }
     }
