@@ -71,8 +71,8 @@ class BalancerWireTest {
             assertThat(node.path("replicas").asInt()).isBetween(1, 5);
             assertThat(node.path("single_replica_streams").asInt()).isPositive();
         });
-        assertThat(spread.path("nodes").valueStream().skip(3))
-                .anyMatch(node -> node.path("leaders").asInt() > 0);
+        // The plan sets preferred leaders, and a group's leader changes at most once a minute.
+        await("a new node leads").until(this::aNewNodeLeads);
         await("the replicas that left are deleted")
                 .untilAsserted(() -> assertThat(nodes.home(0).resolve("store/jetstream/groups/.deleted"))
                         .isEmptyDirectory());
@@ -129,6 +129,11 @@ class BalancerWireTest {
 
     private static ConditionFactory await(String what) {
         return Awaitility.await(what).atMost(TestingNodes.PATIENCE).pollInterval(Duration.ofMillis(250));
+    }
+
+    private boolean aNewNodeLeads() throws Exception {
+        List<JsonNode> leaders = plan().findValues("leaders");
+        return leaders.stream().skip(3).anyMatch(count -> count.asInt() > 0);
     }
 
     private JsonNode plan() throws Exception {
