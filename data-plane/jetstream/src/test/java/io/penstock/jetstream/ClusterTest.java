@@ -1,12 +1,12 @@
 package io.penstock.jetstream;
 
-import io.penstock.jetstream.cluster.meta.MetaMachine;
 import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.Answers.replicas;
 import static io.penstock.jetstream.TestingMembers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 

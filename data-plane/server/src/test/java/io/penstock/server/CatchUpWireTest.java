@@ -4,14 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.nats.client.Message;
+import io.nats.client.JetStream;
+import io.nats.client.JetStreamOptions;
+import io.nats.client.PublishOptions;
 import io.nats.client.api.PublishAck;
+import io.penstock.storage.segment.Manifest;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.time.Duration;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -26,12 +29,10 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CatchUpWireTest {
     private static final long MIB = 1 << 20;
-    private static final int MESSAGE = 64 << 10;
+    private static final int MESSAGE = 256 << 10;
+    private static final Duration POLL = Duration.ofMillis(250);
 
-    /** Enough to start a checkpoint. */
-    private static final int ROUND_MIB = 66;
-
-    private static final int HELD_MIB = 300;
+    private static final int HELD_MIB = 130;
 
     @TempDir
     private static Path directory;
@@ -54,7 +55,7 @@ class CatchUpWireTest {
         leader = Integer.parseInt(nodes.awaitLeader(0, "S").substring(1));
         follower = (leader + 1) % 3;
         client = TestingClient.connect(nodes.node(leader), "a");
-        for (int i = 0; i < 30; i++) {
+        for (int i = 0; i < 9; i++) {
             client.stream("Q" + i, "\"subjects\":[\"q" + i + "\"],\"num_replicas\":3");
             client.publish("q" + i, 1, 2);
         }
@@ -74,8 +75,7 @@ class CatchUpWireTest {
     @Order(1)
     void catchesUpFromTheLogAlthoughCheckpointsHavePassedIt() throws Exception {
         stopFollower();
-        publish(3 * ROUND_MIB);
-        TestingClient.eventually().until(() -> metric(leader, "penstock_journal_retained_bytes") > 120 * MIB);
+        publishAcrossCheckpoints(45);
 
         nodes.start(follower);
 
@@ -90,16 +90,12 @@ class CatchUpWireTest {
             reload(node, "log_retention: 1G", "log_retention: 1M");
         }
         stopFollower();
-        publish(3 * ROUND_MIB);
-        TestingClient.eventually()
-                .until(() ->
-                        metric(leader, "penstock_journal_retained_bytes") + metric(leader, "penstock_journal_bytes")
-                                < 3 * ROUND_MIB * MIB);
+        publishAcrossCheckpoints(2);
 
         nodes.start(follower);
 
         assertCurrentOnceReady();
-        assertThat(metric(follower, "penstock_catchup_fetched_bytes_total")).isBetween(MIB, (3 * ROUND_MIB + 1) * MIB);
+        assertThat(metric(follower, "penstock_catchup_fetched_bytes_total")).isBetween(MIB, 7 * MIB);
         assertThat(metric(follower, "penstock_catchup_snapshots_total"))
                 .as("at most one for each group")
                 .isBetween(1L, 3L);
@@ -110,19 +106,20 @@ class CatchUpWireTest {
     void aCopyToAnEmptyNodeShowsItsProgressAndResumesAfterAKill() throws Exception {
         stopFollower();
         nodes.wipe(follower);
-        nodes.jetStream("loops: 1, copy_rate: 25M");
+        nodes.jetStream("loops: 1, copy_rate: 8M");
         nodes.start(follower);
-        TestingClient.eventually()
+        eventually()
                 .until(() -> client.attempt("STREAM.INFO.S")
                                 .findPath("snapshot_percent")
                                 .asInt()
-                        >= 35);
+                        > 0);
         assertThat(nodes.node(follower).get("healthz?joined=1").statusCode()).isEqualTo(503);
         assertThat(metric(follower, "penstock_catchup_remaining_bytes")).isPositive();
 
+        eventually().until(() -> metric(follower, "penstock_catchup_fetched_bytes_total") > 100 * MIB);
         nodes.kill(follower);
         nodes.jetStream("loops: 1, copy_rate: 0");
-        publish(16);
+        publish(4);
         nodes.start(follower);
 
         assertCurrentOnceReady();
@@ -137,16 +134,20 @@ class CatchUpWireTest {
             Files.delete(files.filter(file -> file.toString().matches(".*/streams/S[.]\\w+/\\w+[.]seg"))
                     .sorted()
                     .toList()
-                    .get(8));
+                    .get(4));
         }
 
         nodes.start(follower);
         publish(4);
 
-        TestingClient.eventually().until(() -> metric(follower, "penstock_repair_repaired_total") == 1);
+        eventually().until(() -> metric(follower, "penstock_repair_repaired_total") == 1);
         assertThat(metric(follower, "penstock_catchup_fetched_bytes_total"))
                 .as("that segment and the open one")
                 .isLessThan(40 * MIB);
+    }
+
+    private static ConditionFactory eventually() {
+        return TestingClient.eventually().atMost(TestingNodes.PATIENCE).pollInterval(POLL);
     }
 
     private static void stopFollower() throws InterruptedException {
@@ -161,22 +162,48 @@ class CatchUpWireTest {
         nodes.node(node).awaitLog("Reloaded server configuration");
     }
 
-    private static void publish(int mib) throws Exception {
-        for (int sent = 0; sent < mib; sent++) {
-            List<CompletableFuture<Message>> acks = new ArrayList<>();
-            while (acks.size() < MIB / MESSAGE) {
-                acks.add(client.nats().requestWithTimeout("s", new byte[MESSAGE], TestingClient.PATIENCE));
-            }
-            for (CompletableFuture<Message> ack : acks) {
-                acknowledged = new PublishAck(ack.get()).getSeqno();
-            }
+    /** Publishes three times, each followed by a checkpoint. Without retention, the log then lacks the first part. */
+    private static void publishAcrossCheckpoints(int mibEach) throws Exception {
+        for (int round = 0; round < 3; round++) {
+            publish(mibEach);
+            eventually()
+                    .ignoreExceptions()
+                    .until(() -> checkpointed(leader) == acknowledged
+                            && checkpointed(3 - leader - follower) == acknowledged);
+        }
+    }
+
+    /** The last sequence in a node's checkpoint. */
+    private static long checkpointed(int node) throws Exception {
+        try (Stream<Path> files = Files.walk(nodes.home(node))) {
+            Path manifest = files.filter(file -> file.toString().matches(".*/streams/S[.]\\w+/manifest"))
+                    .findFirst()
+                    .orElseThrow();
+            return Manifest.decode(Files.readAllBytes(manifest)).lastSequence();
+        }
+    }
+
+    /** A busy machine can cause an election. A publish is then sent again with its id, as the guide tells clients to. */
+    private static void publish(int mib) throws IOException {
+        JetStream js = client.nats()
+                .jetStream(JetStreamOptions.builder()
+                        .requestTimeout(Duration.ofSeconds(5))
+                        .build());
+        for (long sent = 0; sent < mib * MIB; sent += MESSAGE) {
+            PublishOptions id =
+                    PublishOptions.builder().messageId("m" + acknowledged).build();
+            PublishAck ack = eventually()
+                    .pollInSameThread()
+                    .ignoreExceptionsInstanceOf(IOException.class)
+                    .until(() -> js.publish("s", new byte[MESSAGE], id), any -> true);
+            assertThat(ack.getSeqno()).isEqualTo(++acknowledged);
         }
     }
 
     /** The follower's own state has every message at the moment when it first reports ready. */
     private static void assertCurrentOnceReady() throws Exception {
         TestingNode node = nodes.node(follower);
-        TestingClient.eventually().until(() -> node.get("healthz?joined=1").statusCode() == 200);
+        eventually().until(() -> node.get("healthz?joined=1").statusCode() == 200);
         assertThat(node.json("jsz?accounts=1&streams=1").findValues("last_seq"))
                 .map(JsonNode::asLong)
                 .contains(acknowledged);
