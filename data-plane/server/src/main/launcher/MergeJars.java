@@ -23,10 +23,11 @@ import java.util.zip.ZipOutputStream;
  * libraries go into a folder, so that they need not be unpacked at each start.
  */
 public final class MergeJars {
-    /** ASN.1 and PEM for TLS; XSalsa20, Poly1305 and the registrar that they call, for xkeys. */
+    /** ASN.1 and PEM for TLS; XSalsa20, Poly1305 and the registrar that they call, for xkeys; Ed25519 for nkeys. */
     private static final Pattern BOUNCY_CASTLE = Pattern.compile("org/bouncycastle/(asn1/.*|util/.*|crypto/([^/]*"
             + "|constraints/.*|params/(D[HS]A?(Validation)?Parameters|KeyParameter|ParametersWithIV)\\.class"
-            + "|prng/EntropySource.*|engines/(X?Salsa20Engine|Utils).*|macs/Poly1305.*))");
+            + "|prng/EntropySource.*|engines/(X?Salsa20Engine|Utils).*|macs/Poly1305.*"
+            + "|digests/(SHA512|Long|Encodable|Utils).*)|math/(raw|ec/rfc7748|ec/rfc8032)/.*)");
 
     private static final String SERVICES = "META-INF/services/";
     private static final String NATIVE = "META-INF/native/";

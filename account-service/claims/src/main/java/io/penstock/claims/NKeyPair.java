@@ -1,26 +1,18 @@
 package io.penstock.claims;
 
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
-import java.security.KeyPairGenerator;
-import java.security.PrivateKey;
 import java.security.SecureRandom;
-import java.security.Signature;
-import java.security.spec.EdECPrivateKeySpec;
-import java.security.spec.NamedParameterSpec;
 import java.util.Arrays;
 
 /**
  * An Ed25519 key pair with its seed. Safe to use from several threads until closed.
  *
- * <p>{@link #close} wipes the seed kept here and drops the key object, after which signing fails. The JDK's key
- * object holds a copy of its own that only the collector removes: keep pairs short-lived.
+ * <p>{@link #close} wipes the seed, after which signing fails.
  */
 public final class NKeyPair implements NKeySigner, AutoCloseable {
     private final KeyType type;
     private final String publicKey;
     private final byte[] rawSeed;
-    private volatile PrivateKey privateKey;
+    private boolean closed;
 
     private NKeyPair(KeyType type, byte[] rawSeed) {
         if (type == KeyType.CURVE) {
@@ -28,13 +20,7 @@ public final class NKeyPair implements NKeySigner, AutoCloseable {
         }
         this.type = type;
         this.rawSeed = rawSeed;
-        try {
-            this.privateKey = KeyFactory.getInstance("Ed25519")
-                    .generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, rawSeed));
-            this.publicKey = NKeys.encodePublicKey(type, derivePublic(rawSeed));
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("this JDK offers no Ed25519", e);
-        }
+        this.publicKey = NKeys.encodePublicKey(type, Ed25519Signatures.publicKey(rawSeed));
     }
 
     /** A new pair from 32 random bytes. */
@@ -72,26 +58,20 @@ public final class NKeyPair implements NKeySigner, AutoCloseable {
     }
 
     /** The seed's text in ASCII bytes; the caller wipes them. */
-    public byte[] seed() {
+    public synchronized byte[] seed() {
         requireOpen();
         return NKeys.encodeSeed(type, rawSeed);
     }
 
     @Override
-    public byte[] sign(byte[] data) {
-        try {
-            Signature signature = Signature.getInstance("Ed25519");
-            signature.initSign(requireOpen());
-            signature.update(data);
-            return signature.sign();
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("Ed25519 signing failed for " + publicKey, e);
-        }
+    public synchronized byte[] sign(byte[] data) {
+        requireOpen();
+        return Ed25519Signatures.sign(rawSeed, data);
     }
 
     @Override
-    public void close() {
-        privateKey = null;
+    public synchronized void close() {
+        closed = true;
         Arrays.fill(rawSeed, (byte) 0);
     }
 
@@ -101,33 +81,9 @@ public final class NKeyPair implements NKeySigner, AutoCloseable {
         return "NKeyPair[" + publicKey + "]";
     }
 
-    private PrivateKey requireOpen() {
-        PrivateKey key = privateKey;
-        if (key == null) {
+    private void requireOpen() {
+        if (closed) {
             throw new IllegalStateException("the key pair of " + publicKey + " is closed");
-        }
-        return key;
-    }
-
-    // The JDK derives a public key only while generating; a generator fed with the seed generates this very pair.
-    private static byte[] derivePublic(byte[] rawSeed) throws GeneralSecurityException {
-        KeyPairGenerator generator = KeyPairGenerator.getInstance("Ed25519");
-        generator.initialize(NamedParameterSpec.ED25519, new SeedAsRandom(rawSeed));
-        return Ed25519Keys.raw(generator.generateKeyPair().getPublic());
-    }
-
-    private static final class SeedAsRandom extends SecureRandom {
-        private static final long serialVersionUID = 1L;
-        private final transient byte[] seed;
-
-        SeedAsRandom(byte[] seed) {
-            super(null, null);
-            this.seed = seed;
-        }
-
-        @Override
-        public void nextBytes(byte[] bytes) {
-            System.arraycopy(seed, 0, bytes, 0, bytes.length);
         }
     }
 }

@@ -4,8 +4,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.security.PublicKey;
+import java.security.KeyFactory;
 import java.security.SecureRandom;
+import java.security.Signature;
+import java.security.spec.EdECPrivateKeySpec;
+import java.security.spec.NamedParameterSpec;
 import java.util.Locale;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,17 +109,16 @@ class NKeysTest {
     }
 
     @Test
-    void decodedKeysStayBoundedAndThoseInUseStay() throws Exception {
-        PublicKeyCache cache = new PublicKeyCache(4);
+    void signaturesEqualThoseOfTheJdk() throws Exception {
+        byte[] data = {1, 2, 3};
         try (NKeyPair pair = NKeyPair.generate(KeyType.USER, random)) {
-            PublicKey key = Ed25519Keys.publicKey(NKeys.rawPublicKey(pair.publicKey()));
-            cache.put("used", key);
-            for (int i = 0; i < 100; i++) {
-                cache.put("other " + i, key);
-                assertThat(cache.get("used")).as("after %d others", i).isSameAs(key);
-                assertThat(cache.size()).isLessThanOrEqualTo(8);
-            }
-            assertThat(cache.get("other 1")).isNull();
+            Signature jdk = Signature.getInstance("Ed25519");
+            jdk.initSign(KeyFactory.getInstance("Ed25519")
+                    .generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, NKeys.rawSeed(pair.seed()))));
+            jdk.update(data);
+            byte[] signature = jdk.sign();
+            assertThat(pair.sign(data)).isEqualTo(signature);
+            assertThat(NKeyVerifier.verify(pair.publicKey(), data, signature)).isTrue();
         }
     }
 }

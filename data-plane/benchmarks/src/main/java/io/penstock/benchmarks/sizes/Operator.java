@@ -6,8 +6,7 @@ import io.penstock.claims.Claims;
 import io.penstock.claims.JetStreamClaimLimits;
 import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.KeyType;
-import io.penstock.claims.NKeySigner;
-import io.penstock.claims.NKeys;
+import io.penstock.claims.NKeyPair;
 import io.penstock.claims.OperatorClaims;
 import io.penstock.claims.Permissions;
 import io.penstock.claims.RateLimits;
@@ -19,8 +18,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
-import org.bouncycastle.math.ec.rfc8032.Ed25519;
 
 /** An operator with two accounts that have the Pro plan's limits. Clients without a JWT belong to the quiet one. */
 public final class Operator {
@@ -36,38 +33,17 @@ public final class Operator {
             new UserLimits(Permissions.NONE, List.of(), List.of(), "", -1, -1, -1, true, false, List.of());
     private static final SecureRandom RANDOM = new SecureRandom();
 
-    static {
-        // Bouncy Castle's native library does nothing for Ed25519, and loading it prints warnings.
-        System.setProperty("org.bouncycastle.native.cpu_variant", "java");
-    }
+    record User(String jwt, NKeyPair key) {}
 
-    /** Signs with Bouncy Castle, because the JDK's signer would take the cores from the nodes. */
-    record Key(String publicKey, Ed25519PrivateKeyParameters secret) implements NKeySigner {
-        static Key of(KeyType type) {
-            Ed25519PrivateKeyParameters secret = new Ed25519PrivateKeyParameters(RANDOM);
-            return new Key(
-                    NKeys.encodePublicKey(type, secret.generatePublicKey().getEncoded()), secret);
-        }
-
-        @Override
-        public byte[] sign(byte[] data) {
-            byte[] signature = new byte[Ed25519.SIGNATURE_SIZE];
-            secret.sign(Ed25519.Algorithm.Ed25519, null, data, 0, data.length, signature, 0);
-            return signature;
-        }
-    }
-
-    record User(String jwt, Key key) {}
-
-    private final Key root = Key.of(KeyType.OPERATOR);
-    private final Key quiet = Key.of(KeyType.ACCOUNT);
-    private final Key loud = Key.of(KeyType.ACCOUNT);
+    private final NKeyPair root = NKeyPair.generate(KeyType.OPERATOR, RANDOM);
+    private final NKeyPair quiet = NKeyPair.generate(KeyType.ACCOUNT, RANDOM);
+    private final NKeyPair loud = NKeyPair.generate(KeyType.ACCOUNT, RANDOM);
 
     /** Returns the lines for each node's configuration. */
     public String configuration() {
-        String system = Key.of(KeyType.ACCOUNT).publicKey;
+        String system = NKeyPair.generate(KeyType.ACCOUNT, RANDOM).publicKey();
         OperatorClaims operator = new OperatorClaims(
-                Registered.about(root.publicKey, "bench"),
+                Registered.about(root.publicKey(), "bench"),
                 2,
                 List.of(),
                 List.of(),
@@ -87,19 +63,19 @@ public final class Operator {
                         sign(operator, root),
                         system,
                         sign(AccountClaims.builder(system, "SYS").build(), root),
-                        quiet.publicKey,
+                        quiet.publicKey(),
                         pro(quiet),
-                        loud.publicKey,
+                        loud.publicKey(),
                         pro(loud),
                         user(quiet, BEARER).jwt,
                         PAYLOAD_BYTES);
     }
 
-    private String pro(Key account) {
+    private String pro(NKeyPair account) {
         JetStreamClaimLimits jetStream =
                 new JetStreamClaimLimits(16L << 30, 1L << 40, STREAMS, CONSUMERS, ACK_PENDING, 0, 0, false);
         return sign(
-                AccountClaims.builder(account.publicKey, "pro")
+                AccountClaims.builder(account.publicKey(), "pro")
                         .limits(new AccountLimits(
                                 SUBSCRIPTIONS,
                                 -1,
@@ -130,12 +106,12 @@ public final class Operator {
         return user(loud, BEARER).jwt;
     }
 
-    private static User user(Key account, UserLimits limits) {
-        Key key = Key.of(KeyType.USER);
-        return new User(sign(UserClaims.of(key.publicKey, "user", "", limits, List.of()), account), key);
+    private static User user(NKeyPair account, UserLimits limits) {
+        NKeyPair key = NKeyPair.generate(KeyType.USER, RANDOM);
+        return new User(sign(UserClaims.of(key.publicKey(), "user", "", limits, List.of()), account), key);
     }
 
-    private static String sign(Claims claims, Key issuer) {
+    private static String sign(Claims claims, NKeyPair issuer) {
         return JwtEncoder.encode(claims, issuer, Instant.now().getEpochSecond());
     }
 }
