@@ -315,6 +315,8 @@ final class RouteSession implements RouteSink {
         }
         route.place(between, slot);
         parser.setAccountOmitted(route.isDedicated());
+        // Monitoring lists the route as soon as the mesh has it.
+        compression = said.compression().with(theirs.compression());
         mesh.register(route);
     }
 
@@ -353,8 +355,6 @@ final class RouteSession implements RouteSink {
         }
         // Everything in the clear, and PONG before any interest.
         route.flush();
-        compression = said.compression().with(route.remote().compression());
-
         if (compression != CompressionMode.OFF) {
             ChannelPipeline pipeline = route.channel().pipeline();
             pipeline.addBefore("route", "decompress", new SnappyFrameDecoder(true));
