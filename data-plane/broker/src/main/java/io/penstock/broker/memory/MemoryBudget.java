@@ -6,6 +6,8 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +56,9 @@ public final class MemoryBudget {
     private volatile long reportedAt;
 
     private record Victim(MemoryHolder holder, MemoryShare share, long bytes) {}
+
+    /** What a share holds without the bytes that it is freeing. */
+    private record Remaining(MemoryShare share, long bytes) {}
 
     MemoryBudget(MemoryKind kind, long limit, LongSupplier nanoTime) {
         this.kind = kind;
@@ -113,19 +118,19 @@ public final class MemoryBudget {
         MemoryShare known = largest;
         long now = nanoTime.getAsLong();
         if (known == null || now - scannedAt > RESCAN_NANOS || (known != share && share.held() >= known.held())) {
-            known = findLargest(share, Map.of());
+            known = findLargest(share);
             largest = known;
             scannedAt = now;
         }
         return known == share;
     }
 
-    /** The largest share without the bytes that it is freeing; {@code first} wins a tie and may be null. */
-    private MemoryShare findLargest(MemoryShare first, Map<MemoryShare, Long> freed) {
+    /** The largest share; {@code first} wins a tie and may be null. */
+    private MemoryShare findLargest(MemoryShare first) {
         MemoryShare found = first;
         long most = first == null ? 0 : first.held();
         for (MemoryShare share : shares) {
-            long held = share.held() - freed.getOrDefault(share, 0L);
+            long held = share.held();
             if (held > most) {
                 found = share;
                 most = held;
@@ -148,8 +153,12 @@ public final class MemoryBudget {
         Map<MemoryShare, Long> freed = new HashMap<>();
         victims.values().forEach(victim -> freed.merge(victim.share(), victim.bytes(), Long::sum));
         Map<MemoryShare, Iterator<Victim>> candidates = new HashMap<>();
+        Queue<Remaining> bySize =
+                new PriorityQueue<>(Comparator.comparingLong(Remaining::bytes).reversed());
+        shares.forEach(share -> bySize.add(new Remaining(share, share.held() - freed.getOrDefault(share, 0L))));
         while (used.get() - freeing > downTo) {
-            MemoryShare share = findLargest(null, freed);
+            Remaining top = bySize.poll();
+            MemoryShare share = top == null || top.bytes() <= 0 ? null : top.share();
             if (share == null
                     || !candidates.computeIfAbsent(share, this::largestFirst).hasNext()) {
                 // A smaller account must not pay for memory that the largest cannot give up at the moment.
@@ -158,7 +167,7 @@ public final class MemoryBudget {
             }
             Victim victim = candidates.get(share).next();
             victims.put(victim.holder(), victim);
-            freed.merge(share, victim.bytes(), Long::sum);
+            bySize.add(new Remaining(share, top.bytes() - victim.bytes()));
             freeing += victim.bytes();
             chosen.add(victim);
         }
@@ -209,7 +218,7 @@ public final class MemoryBudget {
     }
 
     MemoryStats.Usage usage() {
-        MemoryShare top = findLargest(null, Map.of());
+        MemoryShare top = findLargest(null);
         return new MemoryStats.Usage(
                 used.get(),
                 limit,

@@ -92,8 +92,15 @@ final class ContentsScan {
             StreamState state = stream.store().state();
             long maxBytes = Math.clamp(stream.config().maxBytes(), 0, QuotaKey.MAX_AMOUNT);
             // As on a node alone, an account without JetStream reserves nothing.
-            long reserved =
-                    host.hosts().accounts().get(stream.account()).access().client() == null ? 0 : maxBytes;
+            long reserved = maxBytes == 0
+                            || host.hosts()
+                                            .accounts()
+                                            .get(stream.account())
+                                            .access()
+                                            .client()
+                                    == null
+                    ? 0
+                    : maxBytes;
             NodeContents.Bytes bytes =
                     new NodeContents.Bytes(state.bytes(), reserved, Math.max(maxBytes, state.bytes()));
             sum = sum.plus(new NodeContents.Totals(
