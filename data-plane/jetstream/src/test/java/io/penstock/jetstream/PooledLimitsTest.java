@@ -9,6 +9,8 @@ import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.quota.Quota;
+import io.penstock.jetstream.quota.QuotaKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -205,6 +207,27 @@ class PooledLimitsTest {
                 .containsOnly(0, 10026)
                 .filteredOn(code -> code == 0)
                 .hasSize(10);
+    }
+
+    @Test
+    void aRequestWaitsForRoomThatAnotherNodeHoldsBriefly() {
+        form(1, limits(LIMIT, -1, 1));
+        spread(3, "file");
+        Quota other = cluster.members
+                .get("n2")
+                .host
+                .hosts()
+                .control()
+                .account("A")
+                .quotas()
+                .of(new QuotaKey(QuotaKey.Resource.CONSUMERS, 0));
+        other.hold(1);
+
+        send("$JS.API.CONSUMER.CREATE.A", "{\"stream_name\":\"A\",\"config\":{}}");
+        cluster.nodes.run(SECOND / 10);
+        other.hold(-1);
+
+        assertThat(awaitErrors(1)).containsExactly(0);
     }
 
     @Test

@@ -102,8 +102,7 @@ final class QuotaSum {
         long unused = 0;
         for (PeerRequest.QuotaCountReply reply : replies) {
             ledGroups.addAll(reply.groups());
-            used = QuotaKey.plus(used, reply.held());
-            unused = QuotaKey.plus(unused, reply.unused());
+            unused = QuotaKey.plus(unused, QuotaKey.plus(reply.held(), reply.unused()));
         }
         for (Map.Entry<String, Long> group : byGroup.entrySet()) {
             long reported =

@@ -87,8 +87,7 @@ public final class LoopCensus implements Census {
         long used = 0;
         long unused = 0;
         for (Share share : shares) {
-            used = QuotaKey.plus(used, share.held());
-            unused = QuotaKey.plus(unused, share.unused());
+            unused = QuotaKey.plus(unused, QuotaKey.plus(share.held(), share.unused()));
             for (StreamAmount stream : share.streams()) {
                 streams.put(stream.config().name(), stream.amount());
                 used = QuotaKey.plus(used, key.count(stream.config(), stream.amount()));

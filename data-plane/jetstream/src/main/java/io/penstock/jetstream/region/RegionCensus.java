@@ -26,7 +26,7 @@ final class RegionCensus implements Census {
 
     record Question(String account, QuotaKey key, boolean reclaim) {}
 
-    /** @param unused set aside or being asked for */
+    /** @param unused set aside, being asked for, or held for a change */
     record Share(long used, long unused) {
         static final Share NONE = new Share(0, 0);
 
@@ -58,7 +58,7 @@ final class RegionCensus implements Census {
         if (question.reclaim) {
             quota.reclaim();
         }
-        Share ofControl = new Share(quota.held(), quota.unused());
+        Share ofControl = new Share(0, QuotaKey.plus(quota.held(), quota.unused()));
         local.count(
                 question.account,
                 control.context(),
