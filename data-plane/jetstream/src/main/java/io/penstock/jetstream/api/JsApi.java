@@ -9,6 +9,7 @@ import io.penstock.jetstream.api.consumer.RedriveRequests;
 import io.penstock.jetstream.api.consumer.SharedStreams;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.DryRun;
+import io.penstock.jetstream.api.request.LateReply;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.ResponseTypes;
 import io.penstock.jetstream.api.request.Views;
@@ -130,6 +131,7 @@ public final class JsApi implements ApiHandler {
                 account.host().loop().steady());
         String type = request.create() ? "stream_create_response" : "stream_update_response";
         if (refused != null) {
+            LateReply.repeatIfUnheard(call, () -> Responder.error(type, refused));
             Responder.error(call, type, refused);
             return;
         }
@@ -137,6 +139,7 @@ public final class JsApi implements ApiHandler {
         if (request.create()) {
             fields.put("did_create", true);
         }
+        LateReply.repeatIfUnheard(call, () -> Responder.encode(type, fields));
         Responder.ok(call, type, fields);
         account.advisories().stream(
                 request.create() ? "CREATED" : "UPDATED", assignment.stream(), request.create() ? "create" : "modify");
