@@ -2,9 +2,13 @@ package io.penstock.jetstream;
 
 import static io.penstock.jetstream.Answers.replicas;
 import static io.penstock.jetstream.TestingMembers.SECOND;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.broker.internal.InternalClient;
+import io.penstock.jetstream.state.StreamCopy;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -13,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class ChangeOnTheWayTest {
     private static final String PLACED = "\"placement\":{\"tags\":[\"!node:n5\"]}";
 
-    private final TestingMembers cluster = new TestingMembers(31, 5, 5, "");
+    private final TestingMembers cluster = new TestingMembers(31, 5, 5, "").withSoloStreams();
     private JsonNode made;
 
     @BeforeEach
@@ -114,5 +118,47 @@ class ChangeOnTheWayTest {
         cluster.update("S", 5, "S.>", "\"max_bytes\":1000");
 
         assertThat(cluster.api("INFO", "").path("reserved_storage").asLong()).isEqualTo(5000);
+    }
+
+    @Test
+    void aStreamWithTooManyIdsTakesWritesWhileItsMoveWaits() {
+        String window = "\"duplicate_window\":3600000000000";
+        cluster.update("S", 1, "S.>", window + ",\"max_msgs\":1");
+        arrived();
+        String id = "x".repeat(60_000);
+        for (int i = 0; i <= StreamCopy.MAX_REST_BYTES / id.length(); i++) {
+            assertThat(code(cluster.publish("S.1", "x", i + id))).isZero();
+        }
+
+        cluster.update("S", 3, "S.>", window);
+        cluster.nodes.run(5 * SECOND);
+
+        assertThat(code(cluster.publish("S.1", "x", "later"))).isZero();
+        assertThat(cluster.info("S").at("/cluster/desired/status/description").asText())
+                .contains("message ids");
+        cluster.update("S", 3, "S.>", "\"duplicate_window\":1000000000");
+        cluster.nodes.run(2 * SECOND);
+        cluster.publish("S.1", "x", "expires the others");
+        assertThat(replicas(arrived())).hasSize(3);
+    }
+
+    @Test
+    void theAnswerReachesAnInboxThatTheLeaderLearnsOfLate() {
+        InternalClient client = cluster.router.client("outside");
+        List<JsonNode> answers = new ArrayList<>();
+        client.publish(
+                "$JS.API.STREAM.CREATE.T",
+                "late",
+                TestingNode.headers(),
+                "{\"name\":\"T\",\"num_replicas\":3}".getBytes(UTF_8));
+        cluster.nodes.run(SECOND);
+        assertThat(cluster.api("STREAM.INFO.T", "").has("state")).isTrue();
+
+        var _ = client.subscribe("late", m -> answers.add(TestingNode.json(TestingNode.Message.of(m))));
+        cluster.nodes.run(5 * SECOND);
+
+        assertThat(answers)
+                .singleElement()
+                .matches(answer -> answer.path("did_create").asBoolean());
     }
 }

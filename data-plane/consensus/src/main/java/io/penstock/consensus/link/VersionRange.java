@@ -13,7 +13,7 @@ public record VersionRange(int lowest, int highest) {
     /** From this version on, nodes know the records of mirrors, sources, schedules, counters and dead letters. */
     public static final int SOURCING = 3;
 
-    /** From this version on, nodes know the balancer's records, incremental snapshots and paged manifests. */
+    /** From this version on, nodes know the balancer's records, incremental snapshots and chunked manifests. */
     public static final int BALANCING = 4;
 
     /** What this release supports. */

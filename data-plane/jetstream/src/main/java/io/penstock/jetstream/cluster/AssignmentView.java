@@ -13,6 +13,7 @@ import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.placement.HaAssetLimit;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
+import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.DesiredCluster;
 import io.penstock.protocol.jetstream.GoTime;
@@ -162,6 +163,8 @@ final class AssignmentView implements Assignments {
                 .map(name -> new DesiredCluster.Peer(name, !node.rpc().online(name), PeerViews.shortName(name)))
                 .toList();
         boolean quorum = peers.stream().filter(peer -> !peer.offline()).count() * 2 > peers.size();
+        DesiredCluster.Status copy =
+                StreamCopy.mustWait(stream) ? DesiredCluster.Status.TOO_LARGE : DesiredCluster.Status.COPYING;
         return new Desired(
                 move.desired(),
                 new DesiredCluster(
@@ -170,6 +173,6 @@ final class AssignmentView implements Assignments {
                         peers,
                         new DesiredCluster.Origin(
                                 found.config().numReplicas(), found.config().placement()),
-                        quorum ? DesiredCluster.Status.COPYING : DesiredCluster.Status.NO_QUORUM));
+                        quorum ? copy : DesiredCluster.Status.NO_QUORUM));
     }
 }

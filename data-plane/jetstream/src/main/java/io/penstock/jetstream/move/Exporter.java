@@ -36,6 +36,10 @@ public final class Exporter {
         if (leader == null || (stream.failure() != null && question.kind() != PeerQuestion.Kind.PASS_ON)) {
             return notLed(question);
         }
+        boolean copies = question.kind() == PeerQuestion.Kind.MESSAGES || question.kind() == PeerQuestion.Kind.FENCE;
+        if (copies && StreamCopy.mustWait(stream)) {
+            return PeerQuestion.failed("stream " + leader.name() + " has too much state to move");
+        }
         return switch (question.kind()) {
             case MESSAGES -> messages(stream, question);
             case FENCE -> fence(leader, question.number());

@@ -11,6 +11,7 @@ import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.Set;
@@ -28,8 +29,6 @@ final class Importer implements LeaderTask {
     private static final Logger LOG = LoggerFactory.getLogger(Importer.class);
     private static final long PAUSE = 250_000_000L;
     private static final long REMINDER = 1_000_000_000L;
-
-    private static final int MOST = 64 << 20;
 
     private enum State implements Lifecycle.State<State> {
         NEW,
@@ -201,12 +200,12 @@ final class Importer implements LeaderTask {
     }
 
     private void rest(byte[] rest) {
-        if (rest.length > MOST) {
+        if (rest.length > StreamCopy.MAX_REST_BYTES) {
             LOG.error(
                     "stream {} cannot be moved: {} bytes of consumers and message ids are more than {}",
                     assignment.stream(),
                     rest.length,
-                    MOST);
+                    StreamCopy.MAX_REST_BYTES);
             later(REMINDER * 60);
             return;
         }

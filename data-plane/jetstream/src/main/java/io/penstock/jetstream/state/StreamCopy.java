@@ -20,7 +20,14 @@ import io.penstock.storage.StreamStore;
  */
 public final class StreamCopy {
 
+    public static final int MAX_REST_BYTES = 64 << 20;
+
     private StreamCopy() {}
+
+    /** Whether a move must wait, because the rest would not fit into one record. A fenced stream does not wait. */
+    public static boolean mustWait(StreamMachine stream) {
+        return stream.phase() != Phase.FENCED && stream.encodedBytes() > MAX_REST_BYTES;
+    }
 
     /** Adds a message to the body of an {@link RecordType#IMPORT} record. */
     public static void addMessage(ByteWriter out, StoredMessage message) {

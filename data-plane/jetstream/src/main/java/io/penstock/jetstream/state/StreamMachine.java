@@ -522,6 +522,11 @@ public final class StreamMachine implements Checkpointed {
         return FIXED_BYTES + store.memoryBytes() + indexes + ofConsumers;
     }
 
+    /** Estimates the length of {@link #encodeWhole} and of the features' state. */
+    long encodedBytes() {
+        return memoryBytes() - store.memoryBytes() - dedupe.memoryBytes() + dedupe.encodedBytes();
+    }
+
     /** By how much {@link #memoryBytes} will grow with a new consumer. */
     public long memoryBytesOf(String name, ConsumerConfig consumer) {
         boolean listsSubjects =

@@ -41,6 +41,8 @@ public record DesiredCluster(
             @JsonProperty("description") String description,
             @JsonProperty("type") String type) {
         public static final Status COPYING = new Status("copying to the desired replicas", "catchup");
+        public static final Status TOO_LARGE =
+                new Status("waiting until message ids, TTLs and consumers take less than 64 MiB", "catchup");
         public static final Status NO_QUORUM =
                 new Status("waiting for a majority of the desired replicas to be online", "quorum");
     }

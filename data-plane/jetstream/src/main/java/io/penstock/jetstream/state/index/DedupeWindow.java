@@ -25,6 +25,9 @@ public final class DedupeWindow {
     /** Heap of an id beside its characters: entry, string, map node and slots. */
     private static final int ID_BYTES = 120;
 
+    /** An id's length, sequence and time in a checkpoint. */
+    private static final int ENCODED_ID_BYTES = 14;
+
     private static final int FIXED_BYTES = 4096;
 
     private record Seen(String id, long sequence, long at, long number) {}
@@ -133,6 +136,11 @@ public final class DedupeWindow {
 
     public long memoryBytes() {
         return shards.isEmpty() ? 0 : FIXED_BYTES + idBytes;
+    }
+
+    /** Estimates what {@link #freeze} writes. */
+    public long encodedBytes() {
+        return idBytes - held() * (ID_BYTES - ENCODED_ID_BYTES);
     }
 
     /** The present ids, to be encoded later by any thread. */
