@@ -1,6 +1,7 @@
 package io.penstock.controlplane.advisor;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.advisor.Finding.Evidence;
 import io.penstock.controlplane.advisor.Finding.Severity;
 import io.penstock.controlplane.deadletter.DeadLetterPlaces;
@@ -78,7 +79,15 @@ final class StreamRules {
 
     private Finding noByteLimit() {
         long bytes = byteLimitFor(stream);
-        boolean drops = !refusesWhenFull();
+        boolean drops = !refusesWhenFull() && keepsReadMessages();
+        List<Fix.Change> changes =
+                new ArrayList<>(List.of(new Fix.Change("max_bytes", "unlimited", Figures.bytes(bytes))));
+        ObjectNode body = Fix.newBody().put("max_bytes", bytes);
+        // Work queues and interest streams hold only messages that are still needed.
+        if (!drops && !refusesWhenFull()) {
+            changes.add(new Fix.Change("discard", "old", "new"));
+            body.put("discard", "new");
+        }
         return finding(
                 FindingKind.NO_BYTE_LIMIT,
                 Severity.INFO,
@@ -94,8 +103,8 @@ final class StreamRules {
                         "Limit it to " + Figures.bytes(bytes),
                         "The limit is reserved from the account's storage. Nothing is removed now; when the stream is full, "
                                 + (drops ? "its oldest messages are dropped." : "new messages are refused."),
-                        List.of(new Fix.Change("max_bytes", "unlimited", Figures.bytes(bytes))),
-                        Fix.newBody().put("max_bytes", bytes))));
+                        changes,
+                        body)));
     }
 
     private Optional<Finding> dropping(Trends trends, Trends.Counter counter) {

@@ -205,6 +205,14 @@ class ReviewTest {
     }
 
     @Test
+    void aByteLimitMakesAQueueRefuseJobsInsteadOfDroppingThem() {
+        check(account(0, stream("config:{max_bytes:-1,retention:'workqueue'}", "")));
+        assertThat(fix()).isEqualTo("{\"max_bytes\":50000000,\"discard\":\"new\"}");
+        check(account(1, stream("config:{max_bytes:-1,retention:'interest'}", "")));
+        assertThat(fix()).contains("\"discard\":\"new\"");
+    }
+
+    @Test
     void memoryAndOneReplicaMatterInProductionOnly() {
         StreamSample fragile = stream("config:{storage:'memory',num_replicas:1}", "");
         assertThat(check(account(0, fragile))).containsExactly(MEMORY_IN_PRODUCTION, ONE_REPLICA_IN_PRODUCTION);
