@@ -216,6 +216,23 @@ class AlertsTest extends ApiTest {
     }
 
     @Test
+    void aDroppedFiringIsSentOnceOnTheNextDay() throws SQLException {
+        String hook = webhook(tenant, receiver.url()).text("id");
+        lagRule("0s", hook);
+        PostgresResource.force("insert into alert_quota (org_id, kind, day, used) values ('" + tenant.org()
+                + "', 'WEBHOOKS', current_date + 2, 5000)");
+        lag(0, 50);
+        lag(60, 50);
+        assertThat(finished(hook, 1).findValuesAsText("state")).containsExactly("dropped");
+
+        PostgresResource.force("update alert_quota set day = day - 4 where org_id = '" + tenant.org() + "'");
+        lag(120, 50);
+        lag(180, 50);
+
+        assertThat(finished(hook, 2).findValuesAsText("state")).containsExactlyInAnyOrder("dropped", "delivered");
+    }
+
+    @Test
     void aFindingFiresARuleAndItsDismissalClosesTheAlert() {
         api.post(tenant.accountPath() + "/alert-rules", Map.of("name", "limits", "findings", List.of("no_byte_limit")));
         Sample unlimited =

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Opens, fires and resolves an account's alerts after each check. It runs in the check's transaction and under its lock, so each
@@ -132,6 +133,13 @@ class Alerting {
             alert.state = AlertEntity.State.FIRING;
             alert.firedAt = clock.instant();
             alert.notified = outbox.firing(account, alert, rule.channelIds);
+        } else if (alert.state == AlertEntity.State.FIRING && !alert.notified.containsAll(rule.channelIds)) {
+            channels.lock(account.orgId);
+            List<String> missed = rule.channelIds.stream()
+                    .filter(id -> !alert.notified.contains(id))
+                    .toList();
+            alert.notified = Stream.concat(alert.notified.stream(), outbox.stillFiring(account, alert, missed).stream())
+                    .toList();
         }
     }
 

@@ -63,6 +63,18 @@ class Outbox {
         return notified;
     }
 
+    /** Queues a firing notice for those of the channels that can get it by now, and returns their ids. */
+    List<String> stillFiring(AccountEntity account, AlertEntity alert, List<String> channelIds) {
+        List<String> notified = new ArrayList<>();
+        for (ChannelEntity channel : channels.list("id in ?1 and enabled", channelIds)) {
+            if (obstacle(channel).isEmpty() && quotas.take(channel.orgId, Quotas.Kind.of(channel))) {
+                add(channel, notice(Notice.FIRING, "Firing", account, alert));
+                notified.add(channel.id);
+            }
+        }
+        return notified;
+    }
+
     void resolved(AccountEntity account, AlertEntity alert) {
         String word = alert.resolution == AlertEntity.Resolution.RECOVERED ? "Recovered" : "Closed";
         Notice notice = notice(Notice.RESOLVED, word, account, alert);
