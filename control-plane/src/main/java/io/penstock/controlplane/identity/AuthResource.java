@@ -16,11 +16,16 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.NewCookie;
 import jakarta.ws.rs.core.Response;
 import java.net.URI;
+import java.util.regex.Pattern;
 
 /** The browser's way in and out. The code flow itself happens before a request gets here. */
 @Path("/auth")
 @RunOnVirtualThread
 public class AuthResource {
+    /** Characters that browsers leave unescaped and {@link URI} refuses. */
+    private static final Pattern NOT_IN_A_URI =
+            Pattern.compile("[\"<>^`{|}\\[\\]]|%(?!\\p{XDigit}{2})|#(?<=#.{1,2000})");
+
     static final String COOKIE = "q_session";
 
     @Inject
@@ -96,6 +101,11 @@ public class AuthResource {
                 && redirect.startsWith("/")
                 && !redirect.startsWith("//")
                 && redirect.chars().allMatch(c -> c > 0x20 && c < 0x7f && c != '\\');
-        return own ? redirect : "/";
+        return own
+                ? NOT_IN_A_URI
+                        .matcher(redirect)
+                        .replaceAll(
+                                found -> "%%%02X".formatted((int) found.group().charAt(0)))
+                : "/";
     }
 }
