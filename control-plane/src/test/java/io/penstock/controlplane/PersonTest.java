@@ -49,6 +49,8 @@ class PersonTest extends ApiTest {
 
         assertThat(confirm(token, TestingUserDirectory.REFUSED + " x").code()).isEqualTo("validation_failed");
         assertThat(confirm(token, "short").code()).isEqualTo("validation_failed");
+        directory.failToEndSessionsOnce(ines.sub());
+        assertThat(confirm(token, "the second password").status()).isEqualTo(503);
         assertThat(confirm(token, "the second password").text("login_url")).startsWith("/auth/login?redirect=/");
         assertThat(directory.isPassword(ines.sub(), "the second password")).isTrue();
         assertThat(directory.sessionsEnded(ines.sub())).isTrue();

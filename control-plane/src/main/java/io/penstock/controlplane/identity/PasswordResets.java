@@ -124,11 +124,12 @@ public class PasswordResets {
         String sub = tenancy.holding(hash, () -> live(hash));
         // Refused here: the link still works for a better password.
         directory.replacePassword(sub, password);
+        // The link is spent last, so that it can be used again if the directory fails.
+        directory.endSessions(sub);
         boolean first = tenancy.holding(hash, () -> use(hash));
         if (!first) {
             throw ended();
         }
-        directory.endSessions(sub);
         String email = noted(sub);
         background.run("mail", () -> {
             if (!email.isEmpty()) {

@@ -20,6 +20,7 @@ public class TestingUserDirectory implements UserDirectory {
     /** A password that begins like this does not meet the policy. */
     public static final String REFUSED = "refused by policy";
 
+    private final Set<String> failing = ConcurrentHashMap.newKeySet();
     private final Set<String> ended = ConcurrentHashMap.newKeySet();
     private final Map<String, DirectoryUser> byId = new ConcurrentHashMap<>();
     private final Map<String, String> passwords = new ConcurrentHashMap<>();
@@ -51,6 +52,9 @@ public class TestingUserDirectory implements UserDirectory {
 
     @Override
     public void endSessions(String id) {
+        if (failing.remove(id)) {
+            throw ProblemException.of(ErrorCode.UNAVAILABLE, "The directory is away.");
+        }
         ended.add(id);
     }
 
@@ -82,5 +86,9 @@ public class TestingUserDirectory implements UserDirectory {
 
     public boolean sessionsEnded(String id) {
         return ended.contains(id);
+    }
+
+    public void failToEndSessionsOnce(String id) {
+        failing.add(id);
     }
 }
