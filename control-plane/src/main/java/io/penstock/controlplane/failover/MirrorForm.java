@@ -61,6 +61,8 @@ final class MirrorForm {
             reason = "Clients find a bucket by the name of its stream, so a mirror could not stand in for it.";
         } else if (config.hasNonNull("mirror")) {
             reason = "It is a mirror itself. Mirror its origin, or promote it first.";
+        } else if (config.path("allow_msg_counter").asBoolean()) {
+            reason = "The mirror of a counter stream could not be promoted.";
         } else if (!"limits".equals(config.path("retention").asText("limits"))) {
             reason =
                     "Only a stream with the retention limits can be mirrored: a mirror does not learn of acknowledgements.";

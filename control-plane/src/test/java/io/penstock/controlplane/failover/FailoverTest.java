@@ -36,6 +36,7 @@ class FailoverTest {
     @ValueSource(
             strings = {
                 "'name':'KV_a'",
+                "'name':'A','allow_msg_counter':true",
                 "'name':'A','mirror':{'name':'B'}",
                 "'name':'A','retention':'workqueue'",
                 "'name':'A','retention':'interest'"
