@@ -6,11 +6,16 @@ import io.penstock.controlplane.stream.Browser;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The plain text and the expression of one call; a message must match both. Notes where the expression failed. Not thread-safe. */
 final class MessageFilter implements Browser.Filter {
     static final int MAX_TEXT_CHARACTERS = 256;
     private static final int MAX_REASON_CHARACTERS = 300;
+
+    /** How some JSON writers spell characters outside ASCII. */
+    private static final Pattern ESCAPE = Pattern.compile("\\\\u(?!00[0-7])(\\p{XDigit}{4})");
 
     /** In lower case; empty for any. */
     private final String text;
@@ -72,7 +77,15 @@ final class MessageFilter implements Browser.Filter {
     }
 
     private boolean hasText(String part) {
-        return part.toLowerCase(Locale.ROOT).contains(text);
+        return part.toLowerCase(Locale.ROOT).contains(text)
+                || (part.contains("\\u")
+                        && unescape(part).toLowerCase(Locale.ROOT).contains(text));
+    }
+
+    private static String unescape(String json) {
+        return ESCAPE.matcher(json)
+                .replaceAll(
+                        found -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(found.group(1), 16))));
     }
 
     /** How often the expression gave neither true nor false. */

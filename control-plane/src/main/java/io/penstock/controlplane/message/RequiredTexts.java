@@ -33,7 +33,11 @@ final class RequiredTexts {
         }
         boolean ascii = longest.chars().allMatch(c -> c < 0x80);
         int characters = Math.min(longest.codePointCount(0, longest.length()), ascii ? MAX_CHARACTERS : 16);
-        return characters == 0 ? List.of() : List.of(longest.substring(0, longest.offsetByCodePoints(0, characters)));
+        String part = longest.substring(0, longest.offsetByCodePoints(0, characters));
+        if (part.isEmpty()) {
+            return List.of();
+        }
+        return ascii ? List.of(part) : List.of(part, "\\u");
     }
 
     private static boolean isCaseless(int c) {

@@ -48,6 +48,8 @@ class MessageFilterTest {
                 .allMatch(t -> finds(t, null, ORDER));
         assertThat(List.of("Muller", "NATS/1.0", "orders.*")).noneMatch(t -> finds(t, null, ORDER));
         assertThat(finds("注文".repeat(40), null, "注文".repeat(41))).isTrue();
+        assertThat(finds("MÜLLER", null, "\"M\\u00fcller\"")).isTrue();
+        assertThat(finds("注文", null, "\"\\u6ce8\\u6587\"")).isTrue();
         assertThat(finds("ЗАКАЗ", null, "заказ")).isTrue();
         assertThat(new MessageFilter("ЗАКАЗ", null).texts()).isEmpty();
     }
