@@ -23,6 +23,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -96,9 +97,20 @@ class ReleasedStackTest {
                         .add("billing:read")
                         .add("billing:write");
             }
-            compare(path, recorded.path("answer"), call(request(path)), differences);
+            compare(path, recorded.path("answer"), read(path, recorded.path("answer")), differences);
         }
-        assertThat(differences).isEmpty();
+        assertThat(differences).as("%s", differences).isEmpty();
+    }
+
+    /** An account answers 200 with unknown usage until the control plane has connected to the node. */
+    private static JsonNode read(String path, JsonNode recorded) throws Exception {
+        AtomicReference<JsonNode> answer = new AtomicReference<>();
+        TestingStack.await("the usage of " + path, () -> {
+            answer.set(call(request(path)));
+            return !recorded.at("/usage/connections").isNumber()
+                    || answer.get().at("/usage/connections").isNumber();
+        });
+        return answer.get();
     }
 
     @Test
