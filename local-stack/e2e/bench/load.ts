@@ -1,9 +1,11 @@
 import { createPrivateKey, sign } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { jetstream } from '@nats-io/jetstream';
 import { connect, type NatsConnection } from '@nats-io/transport-node';
-import type { Browser } from '@playwright/test';
+import type { Browser, Page } from '@playwright/test';
 import { staffPage } from '../support/billing.ts';
-import { addresses } from '../support/stack.ts';
+import { addresses, home } from '../support/stack.ts';
 import { expect, type Tenant } from '../support/tenants.ts';
 
 const SCALE = Number(process.env.PENSTOCK_BENCH_SCALE ?? 1);
@@ -38,6 +40,24 @@ export async function liftLimits(browser: Browser, who: Tenant): Promise<void> {
   await expect
     .poll(async () => (await who.call<{ sync: { state: string } }>('GET', `/accounts/${who.account}`)).sync.state)
     .toBe('synced');
+}
+
+/** Staff put an organisation on the Pro plan. */
+export async function assignPro(staff: Page, org: string): Promise<void> {
+  const { csrf_token } = (await (await staff.request.get(`${addresses().api}/me`)).json()) as { csrf_token: string };
+  const assigned = await staff.request.put(`${addresses().api}/staff/tenants/${org}/plan`, {
+    headers: { 'X-CSRF-Token': csrf_token, Origin: addresses().console },
+    data: { plan: 'pro', note: 'Benchmark' },
+  });
+  expect(assigned.ok(), await assigned.text()).toBe(true);
+}
+
+/** The listeners of the stack's nodes. */
+export function nodePorts(): { client: number; monitor: number }[] {
+  const state = JSON.parse(readFileSync(join(home(), 'state.json'), 'utf8')) as {
+    ports: { nodes: { client: number; monitor: number }[] };
+  };
+  return state.ports.nodes;
 }
 
 /** Stores messages 1 to `count`. Waiting for the last of each batch keeps within the stream's window. */

@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import type { NatsConnection } from '@nats-io/transport-node';
 import type { Browser, Page } from '@playwright/test';
 import { staffPage } from '../../support/billing.ts';
-import { addresses, home } from '../../support/stack.ts';
+import { home } from '../../support/stack.ts';
 import { expect, type Tenant, tenant } from '../../support/tenants.ts';
-import { connector, times } from '../load.ts';
+import { assignPro, connector, nodePorts, times } from '../load.ts';
 import { call, failed, say } from './calls.ts';
 
 /** As many as the Pro plan allows. */
@@ -48,10 +48,7 @@ export function population(): Account[] {
 
 /** Successive values of `turn` go through the nodes. */
 export function connect(creds: string, turn: number): Promise<NatsConnection> {
-  const { ports } = JSON.parse(readFileSync(join(home(), 'state.json'), 'utf8')) as {
-    ports: { nodes: { client: number }[] };
-  };
-  const nodes = ports.nodes.map(({ client }) => `nats://127.0.0.1:${client}`);
+  const nodes = nodePorts().map(({ client }) => `nats://127.0.0.1:${client}`);
   return connector(creds, nodes[turn % nodes.length])();
 }
 
@@ -80,12 +77,7 @@ export async function grow(browser: Browser, size: number): Promise<void> {
 
 async function organization(owner: Tenant, staff: Page, name: string): Promise<Organization> {
   const { id } = await owner.call<Identified>('POST', '/orgs', { name });
-  const { csrf_token } = (await (await staff.request.get(`${addresses().api}/me`)).json()) as { csrf_token: string };
-  const assigned = await staff.request.put(`${addresses().api}/staff/tenants/${id}/plan`, {
-    headers: { 'X-CSRF-Token': csrf_token, Origin: addresses().console },
-    data: { plan: 'pro', note: 'Benchmark of many tenants' },
-  });
-  expect(assigned.ok(), await assigned.text()).toBe(true);
+  await assignPro(staff, id);
   const robot = await owner.call<Identified>('POST', `/orgs/${id}/service-accounts`, { name: 'bench' });
   await owner.call('POST', `/orgs/${id}/role-assignments`, { principal_id: robot.id, role: 'owner' });
   const { secret: token } = await owner.call<{ secret: string }>('POST', `/service-accounts/${robot.id}/tokens`, {

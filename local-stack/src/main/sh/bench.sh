@@ -6,6 +6,7 @@ run_bench() {
   if [ "${1:-}" = billing ]; then shift; bench_billing "$@"; return; fi
   if [ "${1:-}" = console ]; then shift; bench_console "$@"; return; fi
   if [ "${1:-}" = tenants ]; then shift; bench_tenants "$@"; return; fi
+  if [ "${1:-}" = restarts ]; then shift; bench_restarts "$@"; return; fi
   local jar=$ROOT/data-plane/benchmarks/target/penstock-benchmarks.jar
   install_go_tools
   [ -x "$SERVER_DIST/nats-server" ] || build_server
@@ -69,6 +70,21 @@ bench_console() {
   (cd "$ROOT/local-stack/e2e" && PENSTOCK_BENCH_SCALE=$scale npx playwright test -c bench console.bench --grep "$only")
 }
 
+# A tenant's large stream while each node is stopped in turn. Needs about 25 GB in the temporary folder.
+bench_restarts() {
+  local scale=1 usage="usage: ./penstock bench restarts [--scale 0.1]"
+  case $#:${1:-} in
+    0:) ;;
+    1:--scale=*) scale=${1#*=} ;;
+    2:--scale) scale=$2 ;;
+    1:-h | 1:--help) say "$usage"; return ;;
+    *) die "$usage" ;;
+  esac
+  . "$ROOT/local-stack/src/main/sh/suites.sh"
+  install_browser; install_clients; build_all
+  (cd "$ROOT/local-stack/e2e" && PENSTOCK_MEMORY=4GiB PENSTOCK_BENCH_SCALE=$scale npx playwright test -c bench restarts.bench)
+}
+
 # One stack of three nodes, grown to each number of accounts in turn. A home that is named is kept, and a later run continues on it.
 bench_tenants() {
   local sizes=1000,10000 seconds=120 home=
@@ -90,6 +106,8 @@ bench_tenants() {
   ulimit -n "$(ulimit -Hn)"
   # Nodes and sampling are set as in production. One person makes all organisations, faster than the API lets a tenant.
   export PENSTOCK_MEMORY=4GiB PENSTOCK_HISTORY_INTERVAL=1m PENSTOCK_HISTORY_IDLE_INTERVAL=1h
+  # The optimising compiler and the smallest heap that a packaged service has.
+  export PENSTOCK_SERVICE_JAVA_OPTS="-XX:TieredStopAtLevel=4 -Xms384m -Xmx384m ${PENSTOCK_SERVICE_JAVA_OPTS:-}"
   export PENSTOCK_RATE_LIMIT_FACTOR=100 PENSTOCK_ORGANIZATIONS_PER_PERSON=100000
   if [ -n "$home" ]; then
     export PENSTOCK_E2E_HOME=$home

@@ -3,6 +3,7 @@ package io.penstock.localstack.service;
 import io.penstock.localstack.process.Java;
 import io.penstock.localstack.process.ProcessSpec;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -11,19 +12,21 @@ final class QuarkusApplication {
     private QuarkusApplication() {}
 
     static ProcessSpec start(Path jar, Path folder, Map<String, String> variables) {
-        return new ProcessSpec(
-                List.of(
-                        Java.executable(),
-                        "-Xms32m",
-                        "-Xmx320m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+ExitOnOutOfMemoryError",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-Djava.util.logging.manager=org.jboss.logmanager.LogManager",
-                        "-jar",
-                        jar.toString()),
-                folder,
-                variables);
+        List<String> command = new ArrayList<>(List.of(
+                Java.executable(),
+                "-Xms32m",
+                "-Xmx320m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+ExitOnOutOfMemoryError",
+                "--enable-native-access=ALL-UNNAMED",
+                "-Djava.util.logging.manager=org.jboss.logmanager.LogManager"));
+        String options =
+                System.getenv().getOrDefault("PENSTOCK_SERVICE_JAVA_OPTS", "").strip();
+        if (!options.isEmpty()) {
+            command.addAll(List.of(options.split("\\s+", -1)));
+        }
+        command.addAll(List.of("-jar", jar.toString()));
+        return new ProcessSpec(command, folder, variables);
     }
 }
