@@ -1,5 +1,7 @@
 package io.penstock.jetstream.cluster.balance;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.meta.SoloNames;
@@ -22,6 +24,10 @@ final class Layout {
 
     /** The largest copy of each moving stream, by generation. */
     private final Map<Long, Group.Listed> moving = new HashMap<>();
+
+/** Generations of the streams whose move waits because their state is too large. */
+final Set<Long> tooLarge = new HashSet<>();
+
 
     Layout(Observation seen, String uniqueTag, int maxHaAssets) {
         this.seen = seen;
@@ -93,7 +99,8 @@ final class Layout {
             group.listed.add(stream);
             return;
         }
-        group.size = group.size.minus(stream.size());
+        if (report.tooLarge() && assigned.group().equals(group.name)) { tooLarge.add(assigned.generation()); }
+group.size = group.size.minus(stream.size());
         if (!assigned.target().equals(group.name)) {
             group.target.forEach(node -> node.leavingBytes += stream.size().bytes());
         }

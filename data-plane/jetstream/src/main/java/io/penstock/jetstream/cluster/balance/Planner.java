@@ -77,6 +77,10 @@ final class Planner {
             starting.add(new Move(Move.Kind.STREAM, cancel, from.name, stream, from.name, "", 0));
             return;
         }
+        if (sameConfig && layout.tooLarge.contains(stream.generation())) {
+            blocked(Obstacle.Kind.STREAM_TOO_LARGE, from.leader, "%s > %s cannot move with over 64 MiB of message ids, TTLs and consumers. Its owner must reduce them.".formatted(stream.account(), stream.stream()));
+            return;
+        }
         running.add(new Move(Move.Kind.STREAM, reason, from.name, stream, from.name, to.name, bytes));
         if (reason != Move.Reason.OTHER) {
             take(from, to.target, bytes);

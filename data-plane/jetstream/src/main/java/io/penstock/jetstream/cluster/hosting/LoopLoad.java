@@ -1,5 +1,6 @@
 package io.penstock.jetstream.cluster.hosting;
 
+import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
@@ -43,7 +44,7 @@ final class LoopLoad {
     /** A loop that is less busy keeps no counter for each stream. */
     private static final double IDLE = 0.1;
 
-    private record Sample(String account, String name, Size size, long messages) {}
+    private record Sample(String account, String name, Size size, long messages, boolean tooLarge) {}
 
     private final GroupHost host;
     private final int index;
@@ -161,7 +162,7 @@ final class LoopLoad {
             if (assigned == null || assigned.generation() != stream.generation()) {
                 return;
             }
-            Sample sample = new Sample(stream.account(), assigned.stream(), own, recent);
+            Sample sample = new Sample(stream.account(), assigned.stream(), own, recent, StreamCopy.mustWait(stream));
             if (assigned.target().isEmpty() && assigned.group().equals(name)) {
                 if (handoverBytes(stream, state) > MAX_HANDOVER_BYTES) {
                     return;
@@ -192,7 +193,7 @@ final class LoopLoad {
             List<StreamLoad> streams = Stream.of(largest, busiest, moving)
                     .flatMap(Collection::stream)
                     .distinct()
-                    .map(s -> new StreamLoad(s.account(), s.name(), s.size(), s.messages() * perMessage))
+                    .map(s -> new StreamLoad(s.account(), s.name(), s.size(), s.messages() * perMessage, s.tooLarge()))
                     .toList();
             return new GroupLoad(name, index, size, messages * perMessage, voters, current, streams);
         }

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state.index;
 
+
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayList;
@@ -79,7 +80,7 @@ public final class DedupeWindow {
         chunk.ids[(int) (tail++ % CHUNK_IDS)] = seen;
         chunk.latest = Math.max(chunk.latest, now);
         shard(id).put(id, seen);
-        idBytes += ID_BYTES + id.length();
+        idBytes += bytesOf(id);
     }
 
     /** Forgets the ids that have left the window. */
@@ -99,11 +100,18 @@ public final class DedupeWindow {
     private void free(Seen seen) {
         // An id that was stored again later has a younger entry.
         shard(seen.id).remove(seen.id, seen);
-        idBytes -= ID_BYTES + seen.id.length();
+        idBytes -= bytesOf(seen.id);
         if (freed - base == CHUNK_IDS) {
             chunks.removeFirst();
             base = freed;
         }
+    }
+
+    /** A character outside ASCII takes up to three bytes in a checkpoint. */
+    private static int bytesOf(String id) {
+        int bytes = ID_BYTES;
+        for (int i = 0; i < id.length(); i++) { bytes += id.charAt(i) < 0x80 ? 1 : 3; }
+        return bytes;
     }
 
     private void clear() {

@@ -244,4 +244,18 @@ class BalancerTest {
         assertThat(fleet.state().stream("A", moving).target()).isEmpty();
         assertThat(fleet.state().stream("A", moving).group()).isEqualTo("G0");
     }
+
+@Test
+    void aStreamThatOutgrowsItsMoveIsAnObstacle() {
+        addGroups(1, 500);
+        String moving = fleet.addStream("G0", 350 * GIB);
+        fleet.addNodes(3);
+        fleet.addGroup("n3", "n4", "n5");
+        fleet.run(4);
+
+        fleet.tooLarge.add(moving);
+        fleet.run(1);
+
+        assertThat(obstacles()).contains(Obstacle.Kind.STREAM_TOO_LARGE);
+    }
 }
