@@ -176,7 +176,7 @@ final class TestingInstallation implements AutoCloseable {
     void newVaultToken(String period) throws IOException, InterruptedException {
         Path fresh = Files.writeString(
                 folder.resolve("token.new"),
-                vault("token", "create", "-policy=penstock", "-period=" + period, "-field=token")
+                vault("token", "create", "-orphan", "-policy=penstock", "-period=" + period, "-field=token")
                         .succeed());
         Files.move(fresh, folder.resolve("token"), StandardCopyOption.ATOMIC_MOVE);
     }

@@ -71,6 +71,10 @@ final class TransitClient {
         JsonNode answer = parse(response.body());
         if (response.statusCode() == 200) {
             nextRenewal = now.plusSeconds(answer.at("/auth/lease_duration").asLong() / 2);
+            if (!token.equals(renewedToken) && !answer.at("/auth/orphan").asBoolean(true)) {
+                LOG.warn("the token for Vault has a parent and is revoked when that expires:"
+                        + " replace it with one from \"vault token create -orphan\"");
+            }
         } else if (response.statusCode() == 400 || response.statusCode() == 403) {
             LOG.infof("Vault does not renew the token: %s", errors(answer));
             nextRenewal = now.plus(PAUSE_AFTER_REFUSED_RENEWAL);

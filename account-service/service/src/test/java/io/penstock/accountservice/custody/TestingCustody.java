@@ -15,18 +15,24 @@ final class TestingCustody {
 
     /** @param settings by their keys below {@code penstock.keystore} */
     static Custody of(Path folder, Map<String, String> settings) {
+        return new Custody(
+                config(folder, settings).keystore(),
+                new FolderStore(folder.resolve("rows")),
+                HttpClient::newHttpClient);
+    }
+
+    static ServiceConfig config(Path folder, Map<String, String> settings) {
         Map<String, String> values = new HashMap<>();
         values.put("penstock.statement.secret", "unused");
         values.put("penstock.keystore.dir", folder.resolve("keys").toString());
         values.put("penstock.keystore.kek-file", folder.resolve("kek").toString());
         settings.forEach((key, value) -> values.put("penstock.keystore." + key, value));
-        ServiceConfig config = new SmallRyeConfigBuilder()
+        return new SmallRyeConfigBuilder()
                 .withConverter(Duration.class, 100, new DurationConverter())
                 .withMapping(ServiceConfig.class)
                 .withDefaultValues(values)
                 .build()
                 .getConfigMapping(ServiceConfig.class);
-        return new Custody(config.keystore(), new FolderStore(folder.resolve("rows")), HttpClient::newHttpClient);
     }
 
     static Custody opened(Path folder, Map<String, String> settings) {
