@@ -5,18 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
+import io.penstock.support.observe.BackgroundJobs;
 import io.penstock.support.observe.MetricsPage;
+import io.quarkus.scheduler.Scheduler;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import jakarta.inject.Inject;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 @QuarkusTest
 @TestProfile(QuickProfile.class)
 class OperatorMetricsTest extends ApiTest {
+    @Inject
+    Scheduler scheduler;
+
+    @Inject
+    BackgroundJobs jobs;
+
     @Test
     void thePublicPortServesNone() throws Exception {
         assertThat(status("GET", "/q/metrics")).isEqualTo(404);
@@ -50,5 +60,18 @@ class OperatorMetricsTest extends ApiTest {
                     .build();
             return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
         }
+    }
+
+    @Test
+    void aScheduledJobIsWatchedWhileItRuns() {
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        scheduler.newJob("held").setInterval("1h").setTask(_ -> release.join()).schedule();
+        try {
+            Await.until(Duration.ofMinutes(1), () -> jobs.running().get("held"));
+        } finally {
+            release.complete(null);
+            scheduler.unscheduleJob("held");
+        }
+        Await.until(Duration.ofMinutes(1), () -> jobs.running().containsKey("held") ? null : "ended");
     }
 }

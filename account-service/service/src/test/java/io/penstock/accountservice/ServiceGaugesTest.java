@@ -25,6 +25,7 @@ class ServiceGaugesTest {
                 assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
                         .contains(
                                 "penstock_service_ready 1.0",
+                                "penstock_job_running_seconds ",
                                 "penstock_accounts{sync=\"failed\"}",
                                 "penstock_broker_connected{region=");
             }

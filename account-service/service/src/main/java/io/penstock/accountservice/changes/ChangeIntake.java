@@ -1,6 +1,7 @@
 package io.penstock.accountservice.changes;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.support.observe.BackgroundJobs;
 import io.quarkus.runtime.ShutdownEvent;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
@@ -27,6 +28,7 @@ public class ChangeIntake {
     private final ObjectMapper json;
     private final ChangeQueue queue;
     private final Clock clock;
+    private final BackgroundJobs jobs;
     private final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("client-changes").factory());
 
@@ -35,15 +37,17 @@ public class ChangeIntake {
     private final Map<String, List<ClientChange>> waiting = new HashMap<>();
     private int waitingCount;
 
-    ChangeIntake(ObjectMapper json, ChangeQueue queue, Clock clock) {
+    ChangeIntake(ObjectMapper json, ChangeQueue queue, Clock clock, BackgroundJobs jobs) {
         this.json = json;
         this.queue = queue;
         this.clock = clock;
+        this.jobs = jobs;
     }
 
     /** Starts writing. */
     public void start() {
-        var _ = writer.scheduleWithFixedDelay(this::flush, 1, 1, TimeUnit.SECONDS);
+        var _ = writer.scheduleWithFixedDelay(
+                jobs.watched("writing client changes", this::flush), 1, 1, TimeUnit.SECONDS);
     }
 
     /** Takes an event on `$SYS.ACCOUNT.<account>.JS.AUDIT`. */

@@ -6,6 +6,7 @@ import io.penstock.accountservice.store.ClientText;
 import io.penstock.claims.Claims;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
+import io.penstock.support.observe.BackgroundJobs;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import io.quarkus.runtime.ShutdownEvent;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -36,14 +37,16 @@ public class ConnectionEvidence {
     private final ObjectMapper json;
     private final EntityManager entities;
     private final Clock clock;
+    private final BackgroundJobs jobs;
     private final BlockingQueue<Seen> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
     private final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("connection-evidence").factory());
 
-    ConnectionEvidence(ObjectMapper json, EntityManager entities, Clock clock) {
+    ConnectionEvidence(ObjectMapper json, EntityManager entities, Clock clock, BackgroundJobs jobs) {
         this.json = json;
         this.entities = entities;
         this.clock = clock;
+        this.jobs = jobs;
     }
 
     private record Seen(
@@ -58,7 +61,8 @@ public class ConnectionEvidence {
 
     /** Starts writing. */
     public void start() {
-        var _ = writer.scheduleWithFixedDelay(this::flush, 1, 1, TimeUnit.SECONDS);
+        var _ = writer.scheduleWithFixedDelay(
+                jobs.watched("writing connection evidence", this::flush), 1, 1, TimeUnit.SECONDS);
     }
 
     /** Takes an event of a node; `$SYS.ACCOUNT.<account>.CONNECT` or `.DISCONNECT`. */

@@ -6,6 +6,7 @@ import io.penstock.accountservice.custody.VaultException;
 import io.penstock.accountservice.operator.OperatorBootstrap;
 import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.store.Locks;
+import io.penstock.support.observe.BackgroundJobs;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import io.quarkus.runtime.ShutdownEvent;
 import jakarta.enterprise.event.Observes;
@@ -45,6 +46,7 @@ public class KeyWatch implements HealthCheck {
     private final Replicas replicas;
     private final Locks locks;
     private final Clock clock;
+    private final BackgroundJobs jobs;
 
     KeyWatch(
             Custody custody,
@@ -52,13 +54,15 @@ public class KeyWatch implements HealthCheck {
             OperatorKeys operatorKeys,
             Replicas replicas,
             Locks locks,
-            Clock clock) {
+            Clock clock,
+            BackgroundJobs jobs) {
         this.custody = custody;
         this.bootstrap = bootstrap;
         this.operatorKeys = operatorKeys;
         this.replicas = replicas;
         this.locks = locks;
         this.clock = clock;
+        this.jobs = jobs;
     }
 
     /**
@@ -91,7 +95,8 @@ public class KeyWatch implements HealthCheck {
 
     private void plan(Runnable onOpened) {
         Duration pause = problem == null && !missedLastCheck ? INTERVAL : RETRY_PAUSE;
-        var _ = timer.schedule(() -> round(onOpened), pause.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = timer.schedule(
+                jobs.watched("checking keys", () -> round(onOpened)), pause.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void attempt(Runnable onOpened) {
@@ -127,7 +132,7 @@ public class KeyWatch implements HealthCheck {
     private void open() {
         // The import of a large key folder takes longer than the default allows.
         QuarkusTransaction.requiringNew().timeout(IMPORT_LIMIT_SECONDS).run(() -> {
-            locks.exclusive(Locks.START);
+            locks.exclusive(Locks.START, Duration.ofSeconds(IMPORT_LIMIT_SECONDS));
             replicas.requireSameStore();
             bootstrap.ensure();
             replicas.report();

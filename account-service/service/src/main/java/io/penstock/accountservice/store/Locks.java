@@ -2,6 +2,8 @@ package io.penstock.accountservice.store;
 
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
+import java.time.Duration;
+import org.hibernate.Session;
 
 /** PostgreSQL's advisory locks, which hold for all replicas until the caller's transaction ends. */
 @ApplicationScoped
@@ -20,6 +22,21 @@ public class Locks {
 
     public void exclusive(String name) {
         take("pg_advisory_xact_lock", name);
+    }
+
+    /** For a lock that another replica may hold for longer than the socket time-out. */
+    public void exclusive(String name, Duration maxWait) {
+        entities.unwrap(Session.class).doWork(connection -> {
+            int usualMillis = connection.getNetworkTimeout();
+            connection.setNetworkTimeout(Runnable::run, Math.toIntExact(maxWait.toMillis()));
+            try {
+                exclusive(name);
+            } finally {
+                if (!connection.isClosed()) {
+                    connection.setNetworkTimeout(Runnable::run, usualMillis);
+                }
+            }
+        });
     }
 
     public void shared(String name) {

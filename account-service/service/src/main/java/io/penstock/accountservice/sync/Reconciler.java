@@ -7,6 +7,7 @@ import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.OperatorEntity;
 import io.penstock.claims.ClaimsDigest;
+import io.penstock.support.observe.BackgroundJobs;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -42,6 +43,7 @@ public class Reconciler {
     private final Housekeeping housekeeping;
     private final IssueLimits issueLimits;
     private final ServiceConfig config;
+    private final BackgroundJobs jobs;
     private final AtomicLong repairs = new AtomicLong();
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(
             1, Thread.ofPlatform().daemon().name("reconciler").factory());
@@ -57,7 +59,8 @@ public class Reconciler {
             OperatorKeys operatorKeys,
             Housekeeping housekeeping,
             IssueLimits issueLimits,
-            ServiceConfig config) {
+            ServiceConfig config,
+            BackgroundJobs jobs) {
         this.accounts = accounts;
         this.sync = sync;
         this.queue = queue;
@@ -66,6 +69,7 @@ public class Reconciler {
         this.housekeeping = housekeeping;
         this.issueLimits = issueLimits;
         this.config = config;
+        this.jobs = jobs;
     }
 
     /** Starts the rounds. */
@@ -182,9 +186,9 @@ public class Reconciler {
         }
     }
 
-    private static void guarded(String what, Runnable work) {
+    private void guarded(String what, Runnable work) {
         try {
-            work.run();
+            jobs.watched(what, work).run();
         } catch (RuntimeException e) {
             // The next round tries again; an exception let through would end the rounds for good.
             LOG.warnf("%s failed: %s", what, e.getMessage());
