@@ -31,6 +31,17 @@ tests:
       - {series: 'penstock_cluster_nodes{job="penstock-broker",instance="n1"}', values: 3x10 2x2 3x6}
     alert_rule_test:
       - {alertname: PenstockNodeMissing, eval_time: 20m, exp_alerts: []}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_cluster_nodes{job="penstock-broker",instance="n1"}', values: 3x10 2x190}
+      - {series: 'penstock_cluster_members{job="penstock-broker",instance="n1"}', values: 3x190 2x10}
+    alert_rule_test:
+      - alertname: PenstockNodeMissing
+        eval_time: 180m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-broker, instance: n1}
+            exp_annotations: {summary: "Node n1 has lost its routes to another node.", runbook: "docs/operations/runbooks.md#node-down"}
+      - {alertname: PenstockNodeMissing, eval_time: 195m, exp_alerts: []}
 
   - interval: 1m
     input_series:
@@ -286,6 +297,31 @@ tests:
       - {series: 'up{job="penstock-account-service",instance="a"}', values: 1x20}
     alert_rule_test:
       - {alertname: PenstockNotScraped, eval_time: 20m, exp_alerts: []}
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="penstock-broker",instance="n1"}', values: 1x180}
+      - {series: 'up{job="penstock-control-plane",instance="a"}', values: 1x180}
+      - {series: 'up{job="penstock-account-service",instance="a"}', values: 1x180}
+      - {series: 'up{job="penstock-billing",instance="a"}', values: 1x20 stale}
+      - {series: 'penstock_queue_items{job="penstock-control-plane",instance="a",queue="billing_directory"}', values: 0x180}
+    alert_rule_test:
+      - {alertname: PenstockNotScraped, eval_time: 20m, exp_alerts: []}
+      - alertname: PenstockNotScraped
+        eval_time: 180m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-billing}
+            exp_annotations: {summary: "Prometheus has no target for penstock-billing.", runbook: "docs/operations/runbooks.md#not-scraped"}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_job_running_seconds{job="penstock-billing",instance="a"}', values: 0+60x20}
+    alert_rule_test:
+      - {alertname: PenstockJobStuck, eval_time: 15m, exp_alerts: []}
+      - alertname: PenstockJobStuck
+        eval_time: 16m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-billing, instance: a}
+            exp_annotations: {summary: "A background job of penstock-billing at a has run for over 15 minutes.", runbook: "docs/operations/runbooks.md#job-stuck"}
 
   - interval: 1m
     input_series:

@@ -1,4 +1,4 @@
-# Penstock's alerts. They expect the job names of prometheus.yaml; rules.test.yaml has two cases for each.
+# Penstock's alerts. They expect the job names of prometheus.yaml; rules.test.yaml has a firing and a quiet case for each.
 groups:
   - name: penstock-nodes
     rules:
@@ -10,7 +10,10 @@ groups:
           summary: "Node {{ $labels.instance }} does not answer."
           runbook: docs/operations/runbooks.md#node-down
       - alert: PenstockNodeMissing
-        expr: penstock_cluster_nodes < max_over_time(penstock_cluster_nodes[1h])
+        # A node without JetStream, or of an older release, reports no members.
+        expr: >-
+          penstock_cluster_nodes < penstock_cluster_members
+          or penstock_cluster_nodes < max_over_time(penstock_cluster_nodes[1h])
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -121,10 +124,12 @@ groups:
           summary: "{{ $labels.job }} at {{ $labels.instance }} does not answer."
           runbook: docs/operations/runbooks.md#service-down
       - alert: PenstockNotScraped
+        # The control plane reports the queue billing_directory only if billing is installed.
         expr: >-
           absent(up{job="penstock-broker"})
           or absent(up{job="penstock-control-plane"})
           or absent(up{job="penstock-account-service"})
+          or (absent(up{job="penstock-billing"}) and on () penstock_queue_items{queue="billing_directory"})
         for: 10m
         labels: {severity: critical}
         annotations:
@@ -160,6 +165,12 @@ groups:
         annotations:
           summary: "Requests of {{ $labels.job }} at {{ $labels.instance }} wait for database connections."
           runbook: docs/operations/runbooks.md#database-pool
+      - alert: PenstockJobStuck
+        expr: penstock_job_running_seconds > 900
+        labels: {severity: warning}
+        annotations:
+          summary: "A background job of {{ $labels.job }} at {{ $labels.instance }} has run for over 15 minutes."
+          runbook: docs/operations/runbooks.md#job-stuck
       - alert: PenstockAccountsNotSynced
         expr: max by (queue) (penstock_queue_delay_seconds{queue="account_sync"}) > 300
         for: 1m

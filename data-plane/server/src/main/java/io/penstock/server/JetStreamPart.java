@@ -16,6 +16,7 @@ import io.penstock.server.log.ServerLog;
 import io.penstock.server.memory.MemoryPlan;
 import io.penstock.server.metrics.LatencyHistograms;
 import io.penstock.server.monitor.JetStreamSource;
+import io.penstock.server.monitor.Source.ClusterFigures;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.disk.Disk;
 import io.penstock.storage.disk.EncryptedDisk;
@@ -30,7 +31,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Starts, reloads and stops the JetStream of this node. */
@@ -135,10 +136,12 @@ final class JetStreamPart {
     }
 
     /** Puts other limits into force. Streams and consumers that exist keep their configuration. */
-    OptionalInt clusterVersion() {
+    Optional<ClusterFigures> clusterFigures() {
         return cluster == null
-                ? OptionalInt.empty()
-                : cluster.ask(reports -> OptionalInt.of(reports.clusterVersion()), OptionalInt.empty());
+                ? Optional.empty()
+                : cluster.ask(
+                        reports -> Optional.of(new ClusterFigures(reports.clusterVersion(), reports.members())),
+                        Optional.empty());
     }
 
     void reload(JetStreamSettings next) {

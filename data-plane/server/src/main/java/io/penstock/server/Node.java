@@ -28,7 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -554,9 +554,9 @@ final class Node implements Source {
     }
 
     @Override
-    public OptionalInt clusterVersion() {
+    public Optional<ClusterFigures> clusterFigures() {
         JetStreamPart part = jetStream;
-        return part == null ? OptionalInt.empty() : part.clusterVersion();
+        return part == null ? Optional.empty() : part.clusterFigures();
     }
 
     @Override

@@ -37,6 +37,9 @@ class ClusterRenewalTest {
                         .untilAsserted(() -> assertThat(leaves.get("metrics").body())
                                 .contains("penstock_cluster_version " + VersionRange.SUPPORTED.highest()));
             }
+            eventually()
+                    .untilAsserted(() -> assertThat(stays.get("metrics").body())
+                            .contains("penstock_cluster_nodes 1", "penstock_cluster_members 2"));
             certify(1, renewed);
             try (TestingNode returns = start(1)) {
                 returns.awaitLog("TLS route handshake error");

@@ -101,6 +101,11 @@ public final class ClusterReports {
         return machine.state().clusterVersion();
     }
 
+    /** How many nodes have joined and were not removed. */
+    public int members() {
+        return machine.state().members().size();
+    }
+
     /** What keeps the metadata from being served, in the words clients know; null when nothing does. */
     public String problem() {
         if (!machine.started()) {

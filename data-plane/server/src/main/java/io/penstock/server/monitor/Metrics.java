@@ -30,7 +30,7 @@ final class Metrics {
     static String of(Source source) {
         Metrics metrics = new Metrics(source);
         metrics.server();
-        metrics.versions();
+        metrics.cluster();
         source.files().write(metrics.scrape);
         GatewayMetrics.write(metrics.scrape, source.broker().regions());
         source.broker().accounts().accounts().forEach(metrics::account);
@@ -55,16 +55,18 @@ final class Metrics {
         }
     }
 
-    private void versions() {
+    private void cluster() {
         gauge(
                 "penstock_node_version",
                 "The highest cluster version that this node knows.",
                 VersionRange.SUPPORTED.highest());
-        source.clusterVersion()
-                .ifPresent(version -> gauge(
-                        "penstock_cluster_version",
-                        "The version of formats that all nodes know; 0 while one is older than version 3.",
-                        version));
+        source.clusterFigures().ifPresent(cluster -> {
+            gauge(
+                    "penstock_cluster_version",
+                    "The version of formats that all nodes know; 0 while one is older than version 3.",
+                    cluster.version());
+            gauge("penstock_cluster_members", "Nodes of the cluster, connected or not.", cluster.members());
+        });
     }
 
     private void server() {

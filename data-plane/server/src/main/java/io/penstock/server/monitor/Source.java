@@ -7,7 +7,7 @@ import io.penstock.server.metering.MeteringFigures;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
-import java.util.OptionalInt;
+import java.util.Optional;
 
 /** What the pages tell about. All methods may be called from any thread. */
 public interface Source {
@@ -36,9 +36,12 @@ public interface Source {
         return new FileFigures(Map.of(), false);
     }
 
-    /** The version that the cluster has agreed on, 0 before it has; empty without a cluster or an answer. */
-    default OptionalInt clusterVersion() {
-        return OptionalInt.empty();
+    /** The version that the cluster has agreed on, 0 before it has, and the number of its members. */
+    record ClusterFigures(int version, int members) {}
+
+    /** Empty without a cluster or an answer. */
+    default Optional<ClusterFigures> clusterFigures() {
+        return Optional.empty();
     }
 
     /** The bound monitoring port, 0 when there is none. */
