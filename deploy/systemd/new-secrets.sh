@@ -67,10 +67,11 @@ TEXT
 cat >databases.sql <<TEXT
 \\set ON_ERROR_STOP on
 create role account_service login password '$accounts_db';
+grant account_service to current_user;
 create database account_service owner account_service;
 create role keycloak login password '$keycloak_db';
+grant keycloak to current_user;
 create database keycloak owner keycloak;
-create role penstock_backup login password '$backup_db' bypassrls in role pg_read_all_data;
 create database control_plane;
 create database billing;
 \\connect control_plane
@@ -81,6 +82,8 @@ $(cat "$share/sql/control-plane-roles.sql")
 \\set owner_password $billing_owner
 \\set app_password $billing_app
 $(cat "$share/sql/billing-roles.sql")
+\\echo The databases are ready. The backup role comes last: creating it needs BYPASSRLS and the right to grant pg_read_all_data.
+create role penstock_backup login password '$backup_db' bypassrls in role pg_read_all_data;
 TEXT
 
 echo "Made $PWD. Keep a copy away from the machines: a backup cannot be restored without it."

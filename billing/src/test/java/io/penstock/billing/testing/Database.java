@@ -28,6 +28,9 @@ public final class Database implements QuarkusTestResourceLifecycleManager {
                     .start();
             try (Connection admin = postgres.getPostgresDatabase().getConnection();
                     Statement statement = admin.createStatement()) {
+                // The administrator of a managed server is no superuser.
+                statement.execute("create role administrator createrole;"
+                        + " grant create on database postgres to administrator; set role administrator");
                 statement.execute(Files.readString(Path.of("src/main/sql/roles.sql"))
                         .replaceAll(":'\\w+_password'", "'" + PASSWORD + "'"));
             }
