@@ -31,6 +31,7 @@ const ALL_OPTIONS = {
     proxyProtocol: true,
     service: { loadBalancerSourceRanges: ['192.0.2.0/24'] },
   },
+  client: { proxyProtocol: true },
   websocket: { ingress: { enabled: true }, proxyProtocol: false },
   leafnodes: { enabled: true, host: 'leaf.example.com', service: { type: 'NodePort', nodePort: 30422 } },
   keys: { wrapping: 'transit', transit: { url: 'https://vault.example.com:8200' } },
@@ -129,6 +130,25 @@ test('the chart passes lint, and the API server accepts each set of options', as
   }
 });
 
+test("an entry of extraEnv replaces the chart's variable", async () => {
+  const replaced = {
+    broker: 'PENSTOCK_JAVA_OPTS',
+    accountService: 'QUARKUS_DATASOURCE_PASSWORD',
+    controlPlane: 'PENSTOCK_WEBSOCKET_URLS',
+    billing: 'QUARKUS_DATASOURCE_JDBC_URL',
+    realm: 'PENSTOCK_KEYCLOAK_ADMIN_USER',
+    backup: 'PENSTOCK_ADMIN_BACKUP_KEY',
+  };
+  const render = (values: object) =>
+    helm(['template', 'other', CHART, '--kube-version=1.34.0'], EXAMPLE, { websocket: { enabled: false } }, values);
+  const plain = await render({});
+  for (const [workload, name] of Object.entries(replaced)) {
+    const { output } = await render({ [workload]: { extraEnv: [{ name, value: 'replaced' }] } });
+    expect(output).toMatch(new RegExp(`name: ${name}\\s+value: replaced`));
+    expect(output.split(name).length, name).toBe(plain.output.split(name).length);
+  }
+});
+
 test('wrong values are refused by name', async () => {
   const refusals: [object, RegExp][] = [
     [{ broker: { replica: 5 } }, /additional properties 'replica' not allowed/],
@@ -144,7 +164,8 @@ test('wrong values are refused by name', async () => {
     [{ broker: { replicas: 2 } }, /broker.replicas must be 3 or more/],
     [{ database: { sslMode: 'require' } }, /database.sslMode must be verify-full/],
     [{ keycloak: { url: 'http://login.example.com' } }, /keycloak.url must begin with https/],
-    [{ trustedProxies: [] }, /client.proxyProtocol needs/],
+    [{ trustedProxies: [], client: { proxyProtocol: true } }, /client.proxyProtocol needs/],
+    [{ broker: { extraEnv: [{ name: 'POD_NAME', value: 'a' }] } }, /broker.extraEnv cannot replace POD_NAME/],
     [{ console: { proxyProtocol: true } }, /console.proxyProtocol needs console.ingress.enabled=false/],
     [{ leafnodes: { enabled: true } }, /leafnodes.host is required/],
     [{ keys: { wrapping: 'transit' } }, /needs keys.transit.url/],

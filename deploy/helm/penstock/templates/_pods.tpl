@@ -70,11 +70,26 @@ imagePullSecrets:
 {{- end }}
 {{- end }}
 
-{{/* The component's own variables. They come last, so they replace the chart's. */}}
-{{- define "penstock.extraEnv" -}}
-{{- with (get (first .).Values (include "penstock.key" .)).extraEnv }}
-{{ toYaml . }}
-{{- end }}
+{{/*
+A container's variables: the chart's, then the component's extraEnv. Takes (list SELF YAML…). The API server refuses a
+name that is applied twice, so an entry of extraEnv removes the chart's.
+*/}}
+{{- define "penstock.withExtraEnv" -}}
+{{- $self := first . -}}
+{{- $key := include "penstock.key" $self -}}
+{{- $extra := (get (first $self).Values $key).extraEnv | default list -}}
+{{- $replaced := dict -}}
+{{- range $extra }}{{ $_ := set $replaced .name . }}{{ end -}}
+{{- $chart := rest . | join "\n" -}}
+{{- $kept := list -}}
+{{- range fromYamlArray $chart -}}
+{{- if not (hasKey $replaced .name) -}}
+{{- $kept = append $kept . -}}
+{{- else if contains (printf "$(%s)" .name) (cat $chart (get $replaced .name).value) -}}
+{{- fail (printf "%s.extraEnv cannot replace %s: a value refers to the chart's $(%s)" $key .name .name) -}}
+{{- end -}}
+{{- end -}}
+{{- concat $kept $extra | toYaml -}}
 {{- end }}
 
 {{/* Pods are replaced under the same name with a new address, so names must not be cached for long. */}}

@@ -121,3 +121,23 @@ volumeMounts:
   - {name: data, mountPath: /var/lib/penstock}
   {{- include "penstock.mounts" (list $ "broker") | nindent 2 }}
 {{- end }}
+
+{{/* The variables of a node. */}}
+{{- define "penstock.nodeEnv" -}}
+{{- $self := list $ "broker" -}}
+{{- $broker := .Values.broker -}}
+- name: POD_NAME
+  valueFrom: {fieldRef: {fieldPath: metadata.name}}
+{{- $secrets := dict }}
+{{- if gt (int $broker.replicas) 1 }}{{ $_ := set $secrets "CLUSTER_PASSWORD" "cluster-password" }}{{ end }}
+{{- if $broker.jetstream.encrypted }}{{ $_ := set $secrets "STORE_KEY" "store-key" }}{{ end }}
+{{- if $broker.jetstream.previousKey }}{{ $_ := set $secrets "STORE_KEY_PREVIOUS" "store-key-previous" }}{{ end }}
+# The node parses a variable as configuration, so each is put in quotes.
+{{- range $name, $key := $secrets }}
+{{- include "penstock.secretEnv" (list $ (dict (printf "RAW_%s" $name) $key)) }}
+- {name: {{ $name }}, value: "'$(RAW_{{ $name }})'"}
+{{- end }}
+- {name: SERVER_NAME, value: "'$(POD_NAME)'"}
+- {name: ROUTE_ADDRESS, value: "'$(POD_NAME).{{ include "penstock.host" $self }}:6222'"}
+- {name: PENSTOCK_JAVA_OPTS, value: {{ include "penstock.javaOptions" $self | quote }}}
+{{- end }}

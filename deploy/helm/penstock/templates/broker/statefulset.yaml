@@ -73,21 +73,7 @@ spec:
           {{- include "penstock.container" $self | nindent 10 }}
           args: [-c, /etc/penstock/node/node.conf]
           env:
-            - name: POD_NAME
-              valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            {{- $secrets := dict }}
-            {{- if gt (int $broker.replicas) 1 }}{{ $_ := set $secrets "CLUSTER_PASSWORD" "cluster-password" }}{{ end }}
-            {{- if $broker.jetstream.encrypted }}{{ $_ := set $secrets "STORE_KEY" "store-key" }}{{ end }}
-            {{- if $broker.jetstream.previousKey }}{{ $_ := set $secrets "STORE_KEY_PREVIOUS" "store-key-previous" }}{{ end }}
-            # The node parses a variable as configuration, so each is put in quotes.
-            {{- range $name, $key := $secrets }}
-            {{- include "penstock.secretEnv" (list $ (dict (printf "RAW_%s" $name) $key)) | trim | nindent 12 }}
-            - {name: {{ $name }}, value: "'$(RAW_{{ $name }})'"}
-            {{- end }}
-            - {name: SERVER_NAME, value: "'$(POD_NAME)'"}
-            - {name: ROUTE_ADDRESS, value: "'$(POD_NAME).{{ include "penstock.host" $self }}:6222'"}
-            - {name: PENSTOCK_JAVA_OPTS, value: {{ include "penstock.javaOptions" $self | quote }}}
-            {{- include "penstock.extraEnv" $self | nindent 12 }}
+            {{- include "penstock.withExtraEnv" (list $self (include "penstock.nodeEnv" $)) | nindent 12 }}
           ports:
             {{- range $name, $port := include "penstock.listeners" . | fromYaml }}
             - {name: {{ $name }}, containerPort: {{ $port }}}

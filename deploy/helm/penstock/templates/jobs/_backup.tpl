@@ -35,9 +35,7 @@ spec:
       {{- include "penstock.container" (list $ "admin") | nindent 6 }}
       args: {{ index . 1 | toJson }}
       env:
-        {{- include "penstock.env" $values | trim | nindent 8 }}
-        {{- include "penstock.secretEnv" (list $ $secrets) | trim | nindent 8 }}
-        {{- include "penstock.extraEnv" $self | nindent 8 }}
+        {{- include "penstock.withExtraEnv" (list $self (include "penstock.env" $values) (include "penstock.secretEnv" (list $ $secrets))) | nindent 8 }}
       resources:
         {{- toYaml $backup.resources | nindent 8 }}
       volumeMounts:

@@ -25,14 +25,14 @@ spec:
             - --public-url={{ include "penstock.publicUrl" . }}
             - --ca={{ include "penstock.caFile" . }}
           env:
-            {{- include "penstock.env" (dict
+            {{- $values := include "penstock.env" (dict
               "PENSTOCK_KEYCLOAK_ADMIN_USER" .Values.realm.adminUser
-              "PENSTOCK_TLS_SYSTEM_AUTHORITIES" .Values.tls.systemAuthorities) | trim | nindent 12 }}
-            {{- include "penstock.secretEnv" (list $ (dict
+              "PENSTOCK_TLS_SYSTEM_AUTHORITIES" .Values.tls.systemAuthorities) }}
+            {{- $secrets := include "penstock.secretEnv" (list $ (dict
               "PENSTOCK_KEYCLOAK_ADMIN_PASSWORD" "keycloak-admin"
               "PENSTOCK_CONSOLE_CLIENT_SECRET" "console-client"
-              "PENSTOCK_CONTROL_PLANE_CLIENT_SECRET" "control-plane-client")) | trim | nindent 12 }}
-            {{- include "penstock.extraEnv" $self | nindent 12 }}
+              "PENSTOCK_CONTROL_PLANE_CLIENT_SECRET" "control-plane-client")) }}
+            {{- include "penstock.withExtraEnv" (list $self $values $secrets) | nindent 12 }}
           resources:
             {{- toYaml .Values.realm.resources | nindent 12 }}
           volumeMounts:

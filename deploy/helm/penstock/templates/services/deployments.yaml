@@ -34,12 +34,11 @@ spec:
         - name: {{ . }}
           {{- include "penstock.container" $self | nindent 10 }}
           env:
-            {{- include "penstock.env" $settings.values | trim | nindent 12 }}
+            {{- $values := include "penstock.env" $settings.values }}
             {{- range $settings.cleared }}
-            - {name: {{ . }}, value: ""}
+            {{- $values = printf "%s\n- {name: %s, value: ''}" $values . }}
             {{- end }}
-            {{- include "penstock.secretEnv" (list $ $settings.secrets) | trim | nindent 12 }}
-            {{- include "penstock.extraEnv" $self | nindent 12 }}
+            {{- include "penstock.withExtraEnv" (list $self $values (include "penstock.secretEnv" (list $ $settings.secrets))) | nindent 12 }}
           ports:
             - {name: https, containerPort: {{ include "penstock.port" $self }}}
             - {name: metrics, containerPort: {{ include "penstock.metricsPort" $self }}}
