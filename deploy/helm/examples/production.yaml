@@ -4,6 +4,7 @@ images:
 tls:
   certManager:
     internalIssuer: {kind: Issuer, name: penstock-ca}
+    # It must solve DNS-01: the NATS and WebSocket names have no port 80 for HTTP-01.
     publicIssuer: {kind: ClusterIssuer, name: letsencrypt}
 trustedProxies: [10.20.0.0/24]
 console:
@@ -13,11 +14,10 @@ console:
     annotations: {haproxy.org/server-ssl: "true"}
 client:
   host: nats.example.com
-  # The load balancer must send the header; its provider names the annotation for that.
-  proxyProtocol: true
+  # Have the load balancers preserve clients' addresses. Before you set proxyProtocol instead, read "Load balancers" in
+  # docs/operations/kubernetes.md: it can hang NATS clients on AWS.
 websocket:
   host: ws.example.com
-  proxyProtocol: true
 database:
   host: db.example.com
 keycloak:

@@ -31,6 +31,7 @@ tls:
   # With an issuerRef such as {kind: ClusterIssuer, name: internal}, cert-manager makes and renews those Secrets.
   certManager:
     internalIssuer: {}
+    # An ACME issuer must solve DNS-01.
     publicIssuer: {}
 
 # Networks of the ingress controller and the load balancers. Only they may state a client's address.
@@ -97,6 +98,7 @@ keys:
 broker:
   replicas: 3
   # Set it for one upgrade, after the nodes that go have been drained and removed.
+  # Only `helm upgrade` refuses fewer replicas without it. `helm template` and Argo CD do not.
   allowFewerReplicas: false
   clusterName: penstock
   zones:
@@ -185,7 +187,7 @@ backup:
   # Whether Keycloak's database is on the same server and belongs in the backup.
   keycloak: true
   serviceAccountName: ""
-  # Only for `helm template`: renders the Job that restores the backup of this id, or `latest`, as a superuser.
+  # Only for `helm template`: renders the Job that restores the backup of this id, or `latest`, as the database's administrator.
   restore: {name: "", databaseUser: postgres}
   resources:
     requests: {cpu: 250m, memory: 1Gi}
