@@ -70,7 +70,8 @@ final class ClockCommand implements Callable<Integer> {
             System.out.println(answer.get("now").asText());
             return 0;
         } catch (IOException e) {
-            throw new StackException("billing does not answer: run " + Programs.COMMAND + " up", e);
+            throw new StackException(
+                    "billing does not answer: run " + stack.home().command("up"), e);
         }
     }
 

@@ -26,7 +26,7 @@ final class HomeOption {
         StackHome folder = home();
         StackState state = StackState.load(folder.state());
         if (state == null) {
-            throw new StackException("nothing was started in " + folder.root() + ": run " + Programs.COMMAND + " up");
+            throw new StackException("nothing was started in " + folder.root() + ": run " + folder.command("up"));
         }
         return state;
     }

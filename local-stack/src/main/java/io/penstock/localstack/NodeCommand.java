@@ -68,7 +68,7 @@ final class NodeCommand implements Callable<Integer> {
                 .map(Started::alive)
                 .filter(Objects::nonNull)
                 .toList();
-        String start = Programs.COMMAND + " " + command + " start " + name;
+        String start = stack.home().command(command + " start " + name);
         if (running.isEmpty() && action != Action.START) {
             throw new StackException(name + " does not run: " + start);
         }

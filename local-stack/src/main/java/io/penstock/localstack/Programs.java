@@ -12,8 +12,8 @@ import java.util.Optional;
  * @param packaged whether it is an archive, which may be read-only
  */
 public record Programs(Path root, boolean packaged) {
-    /** How the user calls this program, for messages. */
-    public static final String COMMAND = System.getProperty("penstock.command", "./penstock");
+    /** How the user calls this program, for {@link StackHome#command}. */
+    static final String COMMAND = System.getProperty("penstock.command", "./penstock");
 
     public static Programs at(Path root) {
         return new Programs(root, Files.isDirectory(root.resolve("lib/runtime")));

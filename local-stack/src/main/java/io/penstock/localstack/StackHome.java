@@ -33,6 +33,17 @@ public record StackHome(Path root) {
                 : at(Programs.launchedFrom().resolve(".penstock"));
     }
 
+    /** A command line for this home that the user can paste into a shell. */
+    String command(String arguments) {
+        String command = Programs.COMMAND + " " + arguments;
+        // PENSTOCK_HOME may have been set for one command only, so only a checkout's own home goes unnamed.
+        if (root.endsWith(".penstock") && System.getenv("PENSTOCK_HOME") == null && equals(choose(null))) {
+            return command;
+        }
+        String path = root.toString();
+        return command + " --home " + (path.matches("[\\w./-]+") ? path : "'" + path.replace("'", "'\\''") + "'");
+    }
+
     public Path state() {
         return root.resolve("state.json");
     }

@@ -55,18 +55,18 @@ final class Starter {
                         .<Future<?>>map(starts::get)
                         .toList();
                 starts.put(service.name(), threads.submit(() -> {
-                    needed.forEach(Starter::await);
+                    needed.forEach(this::await);
                     if (start(service)) {
                         setUps.add(threads.submit(service::finishSetUp));
                     }
                 }));
             }
-            starts.values().forEach(Starter::await);
-            setUps.forEach(Starter::await);
+            starts.values().forEach(this::await);
+            setUps.forEach(this::await);
         }
     }
 
-    private static void await(Future<?> start) {
+    private void await(Future<?> start) {
         try {
             start.get();
         } catch (ExecutionException e) {
@@ -76,7 +76,7 @@ final class Starter {
             throw new StackException("start failed: " + e.getCause(), e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StackException("interrupted; " + Programs.COMMAND + " down stops what has started", e);
+            throw new StackException("interrupted; " + stack.home().command("down") + " stops what has started", e);
         }
     }
 

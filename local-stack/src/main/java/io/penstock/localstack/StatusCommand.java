@@ -96,7 +96,7 @@ final class StatusCommand implements Callable<Integer> {
             System.out.println(
                     new ObjectMapper().writerWithDefaultPrettyPrinter().writeValueAsString(view));
         } else {
-            print(view);
+            print(view, stack.home());
         }
         boolean all = services.stream().allMatch(service -> service.state().equals(State.READY.word()));
         return all ? 0 : NOT_RUNNING;
@@ -114,7 +114,7 @@ final class StatusCommand implements Callable<Integer> {
         return new ServiceView(service.name(), started.pid(), state.word(), log);
     }
 
-    private static void print(View view) {
+    private static void print(View view, StackHome home) {
         for (ServiceView service : view.services()) {
             System.out.printf(
                     "%-16s %-9s %-8s %s%n",
@@ -137,7 +137,7 @@ final class StatusCommand implements Callable<Integer> {
         view.services().stream()
                 .filter(service -> service.state().equals(State.DEAD.word()))
                 .forEach(dead -> System.out.printf(
-                        "%s has ended: %s logs %s shows why, %s up starts it again.%n",
-                        dead.name(), Programs.COMMAND, dead.name(), Programs.COMMAND));
+                        "%s has ended: %s shows why, %s starts it again.%n",
+                        dead.name(), home.command("logs " + dead.name()), home.command("up")));
     }
 }

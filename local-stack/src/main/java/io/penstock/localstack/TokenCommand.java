@@ -38,8 +38,18 @@ final class TokenCommand implements Callable<Integer> {
         Path file = stack.home().root().resolve("token.json");
         LocalAccess access = Files.exists(file) ? JSON.readValue(file.toFile(), LocalAccess.class) : null;
         if (access == null || !access.endpoint().equals(stack.consoleUrl()) || !works(access)) {
-            access = new FirstToken(URI.create(stack.consoleUrl()), URI.create(stack.mailUrl()))
-                    .make(stack.secrets().staffLogin());
+            try {
+                access = new FirstToken(URI.create(stack.consoleUrl()), URI.create(stack.mailUrl()))
+                        .make(stack.secrets().staffLogin());
+            } catch (StackException e) {
+                throw new StackException(
+                        "%s; %s or %s may tell why"
+                                .formatted(
+                                        e.getMessage(),
+                                        stack.home().command("status"),
+                                        stack.home().command("logs control-plane")),
+                        e);
+            }
             keep(file, access);
         }
         print(access);
@@ -65,7 +75,7 @@ final class TokenCommand implements Callable<Integer> {
     }
 
     /** Only a refusal says that the token is no good; a stack that does not answer is an error. */
-    private static boolean works(LocalAccess access) {
+    private boolean works(LocalAccess access) {
         try (HttpClient http =
                 HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(5)).build()) {
             HttpRequest request = HttpRequest.newBuilder(URI.create(access.endpoint() + "/v1/principal"))
@@ -74,7 +84,8 @@ final class TokenCommand implements Callable<Integer> {
                     .build();
             return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() != 401;
         } catch (IOException e) {
-            throw new StackException(access.endpoint() + " does not answer: run " + Programs.COMMAND + " up", e);
+            throw new StackException(
+                    access.endpoint() + " does not answer: run " + home.home().command("up"), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StackException("interrupted", e);

@@ -96,8 +96,11 @@ final class UpCommand implements Callable<Integer> {
             return "";
         }
         return stack.regions().stream()
-                .map(region -> "  Region %-4s %s      lose it with %s region kill %s%n"
-                        .formatted(region.name(), region.clientUrl(), Programs.COMMAND, region.name()))
+                .map(region -> "  Region %-4s %s      lose it with %s%n"
+                        .formatted(
+                                region.name(),
+                                region.clientUrl(),
+                                stack.home().command("region kill " + region.name())))
                 .collect(Collectors.joining());
     }
 
@@ -119,7 +122,7 @@ final class UpCommand implements Callable<Integer> {
 
                 %s
 
-                Stop with %s down; the data stays in %s.
+                Stop with %s; the data stays in %s.
                 """,
                 stack.consoleUrl(),
                 stack.mailUrl(),
@@ -133,9 +136,10 @@ final class UpCommand implements Callable<Integer> {
                 stack.secrets().staffLogin(),
                 stack.home().catalog(),
                 stack.programs().packaged()
-                        ? "For REST and Terraform:  eval \"$(" + Programs.COMMAND + " token)\""
-                        : "From Terraform:  ./penstock terraform -chdir=terraform/examples/quickstart apply",
-                Programs.COMMAND,
+                        ? "For REST and Terraform:  eval \"$(" + stack.home().command("token") + ")\""
+                        : "From Terraform:  " + stack.home().command("terraform")
+                                + " -chdir=terraform/examples/quickstart apply",
+                stack.home().command("down"),
                 stack.home().root());
     }
 }

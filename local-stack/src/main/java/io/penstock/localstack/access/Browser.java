@@ -3,7 +3,6 @@ package io.penstock.localstack.access;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.penstock.localstack.Programs;
 import io.penstock.localstack.StackException;
 import java.io.IOException;
 import java.net.URI;
@@ -134,7 +133,7 @@ final class Browser {
             boolean redirect = response.statusCode() / 100 == 3 && location != null;
             return new Page(address, response.statusCode(), redirect ? location : response.body());
         } catch (IOException e) {
-            throw new StackException(address + " does not answer: " + Programs.COMMAND + " status tells what runs", e);
+            throw new StackException(address + " does not answer", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StackException("interrupted", e);

@@ -1,7 +1,6 @@
 package io.penstock.localstack.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.localstack.Programs;
 import io.penstock.localstack.StackException;
 import java.net.URI;
 import java.security.SecureRandom;
@@ -122,8 +121,7 @@ public final class FirstToken {
                 return found;
             }
             if (System.nanoTime() > end) {
-                throw new StackException(what + " did not come within a minute; " + Programs.COMMAND
-                        + " logs control-plane may tell why");
+                throw new StackException(what + " did not come within a minute");
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
