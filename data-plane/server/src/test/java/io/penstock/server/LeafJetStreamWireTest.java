@@ -292,4 +292,38 @@ class LeafJetStreamWireTest {
         sites.start(REFERENCE, "twin", withDomain("hub") + remote("sys", port, "account: SYS"))
                 .awaitLog("extending a JetStream domain over a leaf link is not available");
     }
+
+private static Message request(Connection at, String subject, String json) throws Exception {
+return at.request(subject, bytes(json.replace('\'', '"')), PATIENCE); }
+
+private static void createConsumer(Connection at, String stream, String name, String more) throws Exception {
+Message made = request(at, "$JS.API.CONSUMER.CREATE." + stream + "." + name,
+"{'stream_name':'%s','config':{'durable_name':'%s',%s}}".formatted(stream, name, more));
+assertThat(new String(made.getData(), StandardCharsets.UTF_8)).doesNotContain("err_code"); }
+
+private static Subscription pull(Connection at, String consumer, String body) {
+Subscription inbox = at.subscribe(at.createInbox());
+at.publish("$JS.API.CONSUMER.MSG.NEXT." + consumer, inbox.getSubject(), bytes(body));
+return inbox; }
+
+@Test void anAckInAnotherDomainLeavesAJobOfTheSameNamesAlone() throws Exception {
+Connection hub = sites.connect(sites.start(OURS, "hub", withDomain("hub") + listener()), "a");
+Connection edge = sites.connect(sites.start(REFERENCE, "edge", withDomain("edge") + remote("a", port, "account: A")), "a");
+request(hub, "$JS.API.STREAM.CREATE.JOBS", "{'name':'JOBS','subjects':['h'],'retention':'workqueue'}");
+request(edge, "$JS.API.STREAM.CREATE.JOBS", "{'name':'JOBS','subjects':['e'],'retention':'workqueue'}");
+createConsumer(hub, "JOBS", "c", "'ack_policy':'explicit'");
+createConsumer(edge, "JOBS", "c", "'ack_policy':'explicit'");
+settle(edge, hub);
+
+// The hub reads the first job's time from the store, and remembers those of the others.
+for (String answer : List.of("+ACK", "+ACK", "+TERM")) {
+request(hub, "h", "job"); request(edge, "e", "job");
+Message own = pull(hub, "JOBS.c", "1").nextMessage(PATIENCE);
+request(edge, pull(edge, "JOBS.c", "1").nextMessage(PATIENCE).getReplyTo(), answer);
+settle(edge, hub);
+
+assertThat(hub.jetStreamManagement().getConsumerInfo("JOBS", "c").getNumAckPending()).isOne();
+request(edge, own.getReplyTo(), answer);
+await("the hub's own ack", () -> stored(hub, "JOBS") == 0);
+} }
 }

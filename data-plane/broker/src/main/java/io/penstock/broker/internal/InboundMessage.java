@@ -47,4 +47,9 @@ public interface InboundMessage {
     default StreamTrace traceStream(String stream) {
         return null;
     }
+
+    /** Whether its account has or had a leaf link, so that it may be meant for another JetStream domain. */
+    default boolean isLeafLinked() {
+        return false;
+    }
 }

@@ -354,7 +354,9 @@ public final class Envelope implements RoutedMessage {
         return hidden;
     }
 
-    @Override
+    @Override public boolean isLeafLinked() { return !leafCluster.isEmpty() || account.graph().isLeafLinked(); }
+
+@Override
     public RoutingAccount account() {
         return account;
     }

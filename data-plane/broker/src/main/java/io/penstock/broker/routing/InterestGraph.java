@@ -58,6 +58,9 @@ public final class InterestGraph {
     /** Null until the account has a leaf link. Written under {@link #lock}. */
     private volatile LeafInterest leaves;
 
+    /** Set by the first interest from behind a leaf link, on any node or region. */
+    private volatile boolean leafLinked;
+
     /** @param announcer null on a node that stands alone */
     public InterestGraph(String account, AccountMemory memory, int lanes, InterestAnnouncer announcer) {
         this.memory = memory;
@@ -122,7 +125,14 @@ public final class InterestGraph {
         return (SUBSCRIPTION_BYTES + TOKEN_BYTES * tokens + 2 * text) * (announcer == null ? 1 : announcer.servers());
     }
 
+    boolean isLeafLinked() {
+        return leafLinked || hasHadLeaves();
+    }
+
     public void add(SubscriptionEntry sub) {
+        if (sub.leafCluster() != null) {
+            leafLinked = true;
+        }
         if (isTail(sub)) {
             tails.incrementAndGet();
         }

@@ -252,7 +252,7 @@ public final class ConsumerLeader {
 
     // --- clients ask ----------------------------------------------------------------------------------------------
 
-    void acknowledge(AckSubject ack, String reply, byte[] body) {
+    void acknowledge(AckSubject ack, String reply, byte[] body, boolean leafLinked) {
         lastUsed = context.loop().steady();
         long key = ack.key(live());
         PendingSet.Entry entry = live().pending().get(key);
@@ -261,7 +261,7 @@ public final class ConsumerLeader {
             // An answer would promise that it is not.
             return;
         }
-        AckBody parsed = AckBody.parse(body);
+        if (leafLinked && key == ack.streamSequence() && acks.isForeign(ack)) { return; } AckBody parsed = AckBody.parse(body);
         acks.acknowledge(entry, ack, parsed, lastUsed);
         if (reply != null && parsed.kind() == AckBody.Kind.NEXT) {
             pull(reply, parsed.rest());

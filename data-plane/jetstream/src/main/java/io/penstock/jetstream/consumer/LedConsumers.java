@@ -398,11 +398,11 @@ public final class LedConsumers implements StreamEvents {
         }
 
         @Override
-        public void acknowledge(String consumer, AckSubject ack, String reply, byte[] body) {
+        public void acknowledge(String consumer, AckSubject ack, String reply, byte[] body, boolean leafLinked) {
             if (serving && !context.held().getAsBoolean()) {
                 ConsumerLeader leader = active.get(consumer);
                 leader = leader == null ? activate(machine.consumer(consumer)) : leader;
-                leader.acknowledge(ack, reply, body);
+                leader.acknowledge(ack, reply, body, leafLinked);
                 inactivity.used(leader);
             }
         }

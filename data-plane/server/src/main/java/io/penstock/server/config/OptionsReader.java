@@ -244,7 +244,11 @@ final class OptionsReader extends BlockReader {
             case "feature_flags" -> {
                 for (Map.Entry<String, ConfigValue> entry :
                         Values.block(key, value).entries().entrySet()) {
-                    options.featureFlags.put(entry.getKey(), Values.flag(entry.getValue()));
+                    boolean on = Values.flag(entry.getValue());
+                    options.featureFlags.put(entry.getKey(), on);
+                    if (on) {
+                        problems.ignored(entry.getKey(), entry.getValue(), "Penstock has no feature flags");
+                    }
                 }
             }
             default -> {

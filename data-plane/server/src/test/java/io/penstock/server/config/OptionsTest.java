@@ -233,6 +233,13 @@ class OptionsTest {
     }
 
     @Test
+    void saysThatAFeatureFlagHasNoEffect() throws Exception {
+        assertThat(load("feature_flags { js_ack_fc_v2: true, other: false }").warnings())
+                .extracting(ConfigProblem::message)
+                .containsExactly("\"js_ack_fc_v2\" is ignored: Penstock has no feature flags");
+    }
+
+    @Test
     void saysThatACipherWithoutAKeyEncryptsNothing() throws Exception {
         assertThat(load("jetstream { cipher: aes }").warnings())
                 .extracting(ConfigProblem::message)

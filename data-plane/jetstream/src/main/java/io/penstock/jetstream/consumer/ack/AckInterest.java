@@ -26,7 +26,8 @@ public final class AckInterest {
         /** Whether there is such a consumer and it takes acknowledgements. */
         boolean takes(String consumer);
 
-        void acknowledge(String consumer, AckSubject ack, String reply, byte[] body);
+        /** @param leafLinked whether the ack may be meant for another domain */
+        void acknowledge(String consumer, AckSubject ack, String reply, byte[] body, boolean leafLinked);
     }
 
     private final ConsumerContext context;
@@ -66,6 +67,10 @@ public final class AckInterest {
             // It matches by chance, and belongs to another subscription.
             return;
         }
+        boolean leafLinked = message.isLeafLinked();
+        if (leafLinked && longForm && !namesOwnDomain(subject)) {
+            return;
+        }
         String reply = message.reply();
         byte[] body = Messages.payload(message);
         context.loop().execute(() -> {
@@ -73,9 +78,9 @@ public final class AckInterest {
             boolean shared = context.account().remote().hasSharedName(context.streamName());
             if (receiver.takes(consumer)) {
                 if (ack != null && isOwn(consumer, ack, shared)) {
-                    receiver.acknowledge(consumer, ack, reply, body);
+                    receiver.acknowledge(consumer, ack, reply, body, leafLinked);
                 }
-            } else if (!shared) {
+            } else if (!shared && !leafLinked) {
                 noResponders(subject, reply);
             }
         });
@@ -97,10 +102,15 @@ public final class AckInterest {
         try {
             boolean cold = context.store().prefetch(ack.streamSequence()) != null;
             StoredMessage message = cold && !shared ? null : context.store().load(ack.streamSequence());
-            return message == null ? !shared : ack.subject().startsWith(message.timestampNanos() + ".", ack.timeAt());
+            return message == null ? !shared : ack.hasTime(message.timestampNanos());
         } catch (StorageException e) {
             return !shared;
         }
+    }
+
+    private boolean namesOwnDomain(String subject) {
+        String domain = context.group().options().domain();
+        return subject.startsWith((domain.isEmpty() ? "_" : Subjects.fromUtf8(domain)) + ".", PREFIX.length());
     }
 
     private void noResponders(String subject, String reply) {

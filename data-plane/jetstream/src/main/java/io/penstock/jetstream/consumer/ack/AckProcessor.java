@@ -1,5 +1,6 @@
 package io.penstock.jetstream.consumer.ack;
 
+import io.penstock.storage.StoredMessage;
 import io.penstock.jetstream.account.Advisories;
 import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
@@ -39,6 +40,9 @@ public final class AckProcessor {
     /** Null while no message is or can be held. */
     private KeyOrder order;
 
+/** Null until an ack may be meant for another domain. */
+private DeliveredTimes times;
+
     /** Where a deadline was moved: rows of the sequence, its last delivery by the steady clock, and 1 after a nak. */
     private LongTable deferred;
 
@@ -53,7 +57,7 @@ public final class AckProcessor {
         this.countsOnDemand = counts;
         this.deadlines = new AckDeadlines(context, progress, this::overdue);
         this.cumulative = new CumulativeAcks(context, progress, messages -> {
-            counts().acked(messages);
+            counts().acked(messages); if (times != null) { times.trim(progress.live()); }
             wake.run();
         });
     }
@@ -67,7 +71,7 @@ public final class AckProcessor {
         redeliveries.clear();
         cumulative.drop();
         order = null;
-        deferred = null;
+        deferred = null; times = null;
     }
 
     /** The consumer stops here. */
@@ -112,7 +116,13 @@ public final class AckProcessor {
         }
     }
 
-    private void ack(PendingSet.Entry entry, long sequence, long delivery, long now) {
+    /** Whether an ack is for a consumer of the same names in another domain. */
+public boolean isForeign(AckSubject ack) { if (times == null) { times = new DeliveredTimes(context); } return times.isForeign(progress.live(), ack); }
+
+/** A message went out for the first time. */
+public void noteTime(StoredMessage message) { if (times != null) { times.add(message.sequence(), message.timestampNanos()); } }
+
+private void ack(PendingSet.Entry entry, long sequence, long delivery, long now) {
         if (entry != null) {
             long taken = Math.max(0, now - deliveredAt(entry));
             counts().took(taken + overrun(entry, delivery));
@@ -236,7 +246,7 @@ public final class AckProcessor {
     }
 
     /** No client will get this message again. */
-    private void finished(long sequence) {
+    private void finished(long sequence) { if (times != null) { times.remove(sequence); }
         forgetDeferred(sequence);
         if (order != null) {
             order.finished(sequence);
@@ -383,7 +393,7 @@ public final class AckProcessor {
     }
 
     public long memoryBytes() {
-        return redeliveries.memoryBytes()
+        return redeliveries.memoryBytes() + (times == null ? 0 : times.memoryBytes())
                 + (order == null ? 0 : order.memoryBytes())
                 + (deferred == null ? 0 : deferred.memoryBytes());
     }

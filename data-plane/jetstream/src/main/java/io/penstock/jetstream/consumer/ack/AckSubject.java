@@ -73,6 +73,15 @@ public record AckSubject(
         }
     }
 
+    /** Whether the subject shows this message time. */
+    boolean hasTime(long nanos) {
+        try {
+            return Long.parseLong(subject, timeAt, subject.indexOf('.', timeAt), 10) == nanos;
+        } catch (NumberFormatException e) {
+            return false;
+        }
+    }
+
     private static long number(String text, int from, int to) {
         if (to - from < 1 || to - from > 18) {
             return -1;

@@ -298,7 +298,7 @@ public final class Delivery {
         return config().priorityPolicy() != null && atEnd();
     }
 
-    private void delivered(StoredMessage message, PendingSet.Entry again, long now) {
+    private void delivered(StoredMessage message, PendingSet.Entry again, long now) { if (again == null || (again.held() && again.streamSequence() == message.sequence())) { acks.noteTime(message); }
         if (again != null) {
             acks.delivered(again, now);
             return;
