@@ -326,4 +326,17 @@ assertThat(hub.jetStreamManagement().getConsumerInfo("JOBS", "c").getNumAckPendi
 request(edge, own.getReplyTo(), answer);
 await("the hub's own ack", () -> stored(hub, "JOBS") == 0);
 } }
+
+@ParameterizedTest @EnumSource void aMappedMessageFromALinkReachesAQueueGroup(TestingProgram asHub) throws Exception {
+String mapping = withDomain("hub").replace("A {", "A { mappings { old: new },");
+Connection hub = sites.connect(sites.start(asHub, "hub", mapping + listener()), "a");
+Connection edge = sites.connect(sites.start(REFERENCE, "edge", withDomain("edge") + remote("a", port, "account: A")), "a");
+Subscription one = hub.subscribe("new", "q"); Subscription two = hub.subscribe("new", "q");
+settle(edge, hub);
+// The first probe may have been part of the link's initial interest, which has no order.
+settle(edge, hub);
+
+edge.publish("old", bytes("m")); settle(edge, hub);
+
+assertThat(one.getPendingMessageCount() + two.getPendingMessageCount()).isOne(); }
 }

@@ -183,6 +183,7 @@ final class LeafPublisher {
         String mapped = mappings.map(message.route(), link.lane::random);
         if (mapped != null && !mapped.equals(message.route())) {
             message.setSubject(mapped);
+            message.setMapped();
             onMapped.accept(message.subjectSlice());
             if (message.trace() != null) {
                 message.trace().mapped(mapped);

@@ -45,6 +45,9 @@ public final class Envelope implements RoutedMessage {
     /** Whether it came through a service import, so that even the publisher itself may receive it. */
     private boolean forwarded;
 
+/** Whether a mapping changed its subject after a leaf node had chosen the queue groups. */
+private boolean mapped;
+
     /** Whether it entered this account over a gateway, on this node or another of the cluster. */
     private boolean fromRegion;
 
@@ -72,7 +75,7 @@ public final class Envelope implements RoutedMessage {
         if (account != in) {
             account = in;
         }
-        forwarded = false;
+        forwarded = false; mapped = false;
         fromRegion = false;
         broken = false;
         shown.clear();
@@ -125,7 +128,7 @@ public final class Envelope implements RoutedMessage {
     /** Takes over the message of another envelope. */
     void copy(Envelope from) {
         open(from.source, from.account);
-        forwarded = from.forwarded;
+        forwarded = from.forwarded; mapped = from.mapped;
         fromRegion = from.fromRegion;
         hidden = from.hidden;
         broken = from.broken;
@@ -202,8 +205,9 @@ public final class Envelope implements RoutedMessage {
 
     /** Whether only the queue groups in {@link #queues} get it. */
     boolean namesQueues() {
-        return isRemote() || (source instanceof Origin.Leaf && !forwarded);
-    }
+        return isRemote() || (source instanceof Origin.Leaf && !forwarded && !mapped); }
+
+public void setMapped() { mapped = true; }
 
     /** False for a message from a hub, which sends a copy to each node of a spoke that wants one. */
     boolean crossesRoutes() {
