@@ -176,4 +176,25 @@ class RedriveTest {
         assertThat(redrive(body).at("/error/description").asText()).contains(cause);
         assertThat(worker.stored("DEAD")).hasSize(1);
     }
+
+@Test void keepsARedrivenMessageThatFailsWhileTheConsumerHasNoDeadLetterSubject() {
+fail("workqueue", 1); redrive("{\"all\":true}");
+worker.put("\"max_deliver\":1");
+
+assertThat(worker.answerAll("-NAK")).containsExactly("m1");
+assertThat(worker.fetch(1)).isEmpty();
+node.crash(); node.loop.advance(SECOND);
+assertThat(worker.status().get("stall_reason").asText()).isEqualTo("dead_letter_refused");
+
+worker.put(deadLetters("dead.orders")); node.loop.advance(2 * SECOND);
+assertThat(payloads(worker.stored("DEAD"))).containsExactly("m1"); }
+
+@Test void keepsThePayloadOfARedrivenMessageWhoseHeadersNoLongerFit() {
+fail("workqueue", 0);
+node.send("orders.new", null, "m", "Large", "x".repeat(65_000));
+worker.answerAll("+TERM"); redrive("{\"all\":true}");
+
+assertThat(worker.answerAll("+TERM " + "y".repeat(1_000))).containsExactly("m");
+
+assertThat(payloads(worker.stored("DEAD"))).containsExactly("m"); }
 }

@@ -274,8 +274,8 @@ private void ack(PendingSet.Entry entry, long sequence, long delivery, long now)
         advisories()
                 .maxDeliveries(
                         context.streamName(), name(), progress.live().shownSequence(sequence), entry.deliveries());
-        if (progress.features().hasDeadLetters()) {
-            progress.write(DeadLetterOps.giveUp(sequence, DeadLetter.Reason.MAX_DELIVER, ""));
+        // No stream has a redriven message, so it waits for a dead-letter subject if there is none.
+if (progress.features().hasDeadLetters() || progress.live().redriven(sequence) != null) { progress.write(DeadLetterOps.giveUp(sequence, DeadLetter.Reason.MAX_DELIVER, ""));
         } else {
             progress.exhaust(sequence);
         }

@@ -2,11 +2,13 @@ package io.penstock.jetstream.consumer.deadletter;
 
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.DeadLetter;
 import io.penstock.jetstream.state.consumer.DeadLetterOps;
 import io.penstock.jetstream.state.consumer.DeadLetterState;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StoredMessage;
@@ -83,7 +85,7 @@ final class LetterSender {
         if (!gone.isEmpty()) {
             settle(gone.getLast().number(), DeadLetter.Outcome.REMOVED);
         } else if (subject.isEmpty()) {
-            settle(due.stream().takeWhile(this::exists).toList().getLast().number(), DeadLetter.Outcome.KEPT);
+            keep(due);
         } else if (target == null) {
             steps.retry(StreamLookup.noStreamTakes(subject));
         } else {
@@ -92,6 +94,18 @@ final class LetterSender {
             } catch (StorageException e) {
                 steps.retry("message " + due.getFirst().sequence() + " or a later one can not be read");
             }
+        }
+    }
+
+    /** Leaves messages in their stream. A redriven one has no copy there, so it goes on waiting. */
+    private void keep(List<DeadLetter> due) {
+        List<DeadLetter> kept = due.stream()
+                .takeWhile(letter -> exists(letter) && progress.live().redriven(letter.sequence()) == null)
+                .toList();
+        if (kept.isEmpty()) {
+            steps.retry("a redriven message failed again; set " + ConsumerFeatures.DEAD_LETTER_SUBJECT);
+        } else {
+            settle(kept.getLast().number(), DeadLetter.Outcome.KEPT);
         }
     }
 
@@ -137,6 +151,12 @@ final class LetterSender {
         StoredMessage message = redriven == null ? context.store().load(letter.sequence()) : redriven.stored();
         int deliveries = live.pending().get(letter.sequence()).deliveries();
         byte[] headers = LetterHeaders.ofDeadLetter(message, context.streamName(), live.name(), letter, deliveries);
+        if (headers == null && redriven != null) {
+            // This is the only copy, so it loses its oversized headers and keeps its payload.
+            StoredMessage bare = new StoredMessage(
+                    message.sequence(), message.timestampNanos(), message.subject(), Headers.NONE, message.payload());
+            headers = LetterHeaders.ofDeadLetter(bare, context.streamName(), live.name(), letter, deliveries);
+        }
         return headers == null ? null : new LetterRequest.Message(letter.number(), headers, message.payload());
     }
 
