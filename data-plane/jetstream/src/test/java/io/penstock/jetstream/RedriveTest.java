@@ -177,24 +177,53 @@ class RedriveTest {
         assertThat(worker.stored("DEAD")).hasSize(1);
     }
 
-@Test void keepsARedrivenMessageThatFailsWhileTheConsumerHasNoDeadLetterSubject() {
-fail("workqueue", 1); redrive("{\"all\":true}");
-worker.put("\"max_deliver\":1");
+    @Test
+    void keepsARedrivenMessageThatFailsWhileTheConsumerHasNoDeadLetterSubject() {
+        fail("workqueue", 1);
+        redrive("{\"all\":true}");
+        worker.put("\"max_deliver\":1");
 
-assertThat(worker.answerAll("-NAK")).containsExactly("m1");
-assertThat(worker.fetch(1)).isEmpty();
-node.crash(); node.loop.advance(SECOND);
-assertThat(worker.status().get("stall_reason").asText()).isEqualTo("dead_letter_refused");
+        assertThat(worker.answerAll("-NAK")).containsExactly("m1");
+        assertThat(worker.fetch(1)).isEmpty();
+        node.crash();
+        node.loop.advance(SECOND);
+        assertThat(worker.status().get("stall_reason").asText()).isEqualTo("dead_letter_refused");
 
-worker.put(deadLetters("dead.orders")); node.loop.advance(2 * SECOND);
-assertThat(payloads(worker.stored("DEAD"))).containsExactly("m1"); }
+        worker.put(deadLetters("dead.orders"));
+        node.loop.advance(2 * SECOND);
+        assertThat(payloads(worker.stored("DEAD"))).containsExactly("m1");
+    }
 
-@Test void keepsThePayloadOfARedrivenMessageWhoseHeadersNoLongerFit() {
-fail("workqueue", 0);
-node.send("orders.new", null, "m", "Large", "x".repeat(65_000));
-worker.answerAll("+TERM"); redrive("{\"all\":true}");
+    @Test
+    void keepsThePayloadOfARedrivenMessageWhoseHeadersNoLongerFit() {
+        fail("workqueue", 0);
+        node.send("orders.new", null, "m", "Large", "x".repeat(65_000));
+        worker.answerAll("+TERM");
+        redrive("{\"all\":true}");
 
-assertThat(worker.answerAll("+TERM " + "y".repeat(1_000))).containsExactly("m");
+        assertThat(worker.answerAll("+TERM " + "y".repeat(1_000))).containsExactly("m");
 
-assertThat(payloads(worker.stored("DEAD"))).containsExactly("m"); }
+        assertThat(payloads(worker.stored("DEAD"))).containsExactly("m");
+    }
+
+    @Test
+    void ackPolicyAllCoversWhatWasDeliveredEarlierWhetherRedrivenOrNot() {
+        fail("limits", 0);
+        worker.api("DELETE", "");
+        node.createConsumer("ORDERS", "c", "\"ack_policy\":\"all\"," + deadLetters("dead.orders"));
+        IntStream.rangeClosed(1, 6).forEach(i -> node.send("orders.new", null, "m" + i));
+        worker.answer("+TERM", worker.fetch(3).toArray(Message[]::new));
+        assertThat(worker.next().payload()).isEqualTo("m4");
+        redrive("{\"all\":true}");
+        List<Message> batch = worker.fetch(9);
+        assertThat(payloads(batch)).containsExactly("m1", "m2", "m3", "m5", "m6");
+
+        worker.answer("+ACK", batch.get(1));
+        assertThat(worker.status().get("pending").findValuesAsText("stream_seq"))
+                .containsExactly("5", "6", "3");
+        worker.answer("+ACK", batch.get(3));
+        node.crash();
+        assertThat(worker.status().get("pending").findValuesAsText("stream_seq"))
+                .containsExactly("6");
+    }
 }

@@ -104,7 +104,9 @@ private DeliveredTimes times;
             // The dead-letter stream may have it already.
             return;
         }
-        if (body.kind() == AckBody.Kind.ACK || body.kind() == AckBody.Kind.NEXT) {
+        boolean positive = body.kind() == AckBody.Kind.ACK || body.kind() == AckBody.Kind.NEXT;
+if (entry != null && (positive || body.kind() == AckBody.Kind.TERM)) { ackAcrossRedrive(entry, ack); }
+if (positive) {
             ack(entry, entry == null ? ack.streamSequence() : entry.streamSequence(), ack.deliveries(), now);
         } else if (entry != null) {
             switch (body.kind()) {
@@ -146,7 +148,24 @@ private void ack(PendingSet.Entry entry, long sequence, long delivery, long now)
         return nanos;
     }
 
-    private boolean isCumulative(long sequence) {
+    /** Redriven messages have no place in the stream's order, so ack policy all covers them in the order of first delivery. */
+private void ackAcrossRedrive(PendingSet.Entry answered, AckSubject ack) {
+if (progress.live().deadLetters() == null || progress.live().config().ackPolicy() != AckPolicy.ALL) { return; }
+long before = Math.min(answered.consumerSequence(), ack.consumerSequence());
+for (PendingSet.Entry e = pending().from(RedrivenMessage.FIRST_KEY); e != null && !e.held() && e.consumerSequence() < before; e = e.next()) {
+if (!e.dead() && progress.ack(e.streamSequence())) { counts().acked(1); finished(e.streamSequence()); } }
+if (answered.streamSequence() >= RedrivenMessage.FIRST_KEY) { ackAll(lastDeliveredBefore(before)); } }
+
+/** The highest pending stream sequence that was first delivered before a consumer sequence, or 0. */
+private long lastDeliveredBefore(long consumerSequence) {
+long low = 0; long high = progress.live().deliveredStream();
+while (low < high) {
+long middle = low + (high - low + 1) / 2;
+PendingSet.Entry entry = pending().from(middle);
+if (entry != null && entry.streamSequence() <= high && entry.consumerSequence() < consumerSequence) { low = entry.streamSequence(); } else { high = middle - 1; } }
+return low; }
+
+private boolean isCumulative(long sequence) {
         return progress.live().config().ackPolicy() == AckPolicy.ALL && sequence < RedrivenMessage.FIRST_KEY;
     }
 
