@@ -158,4 +158,22 @@ class KeyedDeliveryTest {
         worker.answer("+ACK", members.messages.getFirst());
         assertThat(payloads(members.messages)).endsWith("a2");
     }
+
+    @Test
+    void leavesAHeldJobThatItsFilterNoLongerMatchesToAnotherConsumer() {
+        node.api("STREAM.DELETE.S", "");
+        node.createStream("S", "\"subjects\":[\"s.>\"],\"retention\":\"workqueue\"");
+        worker.put(KEYED + ",\"filter_subjects\":[\"s.a.x\",\"s.b.x\"]");
+        publish("a1", "a2", "b1", "b2");
+        List<Message> first = worker.fetch(9);
+
+        worker.put(KEYED + ",\"filter_subjects\":[\"s.b.x\"]");
+        worker.answer("+ACK", first.toArray(Message[]::new));
+        TestingWorker other = new TestingWorker(node, "S", "d");
+        other.put("\"filter_subject\":\"s.a.x\"");
+
+        assertThat(worker.answerAll("+ACK")).containsExactly("b2");
+        assertThat(other.answerAll("+ACK")).containsExactly("a2");
+        assertThat(counts()).containsExactly(0L, 0L, 4L, 4L);
+    }
 }

@@ -172,6 +172,9 @@ public final class ConsumerLeader {
     void reconfigured(ConsumerConfig next) {
         ConsumerConfig before = config();
         live().configure(next);
+        if (!ConsumerState.filterOf(before).patterns().equals(live().filter().patterns())) {
+            acks.filterChanged();
+        }
         delivery.reconfigured(before);
         resume();
     }
@@ -261,7 +264,10 @@ public final class ConsumerLeader {
             // An answer would promise that it is not.
             return;
         }
-        if (leafLinked && key == ack.streamSequence() && acks.isForeign(ack)) { return; } AckBody parsed = AckBody.parse(body);
+        if (leafLinked && key == ack.streamSequence() && acks.isForeign(ack)) {
+            return;
+        }
+        AckBody parsed = AckBody.parse(body);
         acks.acknowledge(entry, ack, parsed, lastUsed);
         if (reply != null && parsed.kind() == AckBody.Kind.NEXT) {
             pull(reply, parsed.rest());

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.consumer.ack;
 
-import io.penstock.storage.StoredMessage;
 import io.penstock.jetstream.account.Advisories;
 import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
@@ -11,6 +10,7 @@ import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
 import io.penstock.jetstream.state.index.LongTable;
 import io.penstock.protocol.jetstream.AckPolicy;
+import io.penstock.storage.StoredMessage;
 import java.util.function.Supplier;
 
 /**
@@ -40,8 +40,8 @@ public final class AckProcessor {
     /** Null while no message is or can be held. */
     private KeyOrder order;
 
-/** Null until an ack may be meant for another domain. */
-private DeliveredTimes times;
+    /** Null until an ack may be meant for another domain. */
+    private DeliveredTimes times;
 
     /** Where a deadline was moved: rows of the sequence, its last delivery by the steady clock, and 1 after a nak. */
     private LongTable deferred;
@@ -57,7 +57,10 @@ private DeliveredTimes times;
         this.countsOnDemand = counts;
         this.deadlines = new AckDeadlines(context, progress, this::overdue);
         this.cumulative = new CumulativeAcks(context, progress, messages -> {
-            counts().acked(messages); if (times != null) { times.trim(progress.live()); }
+            counts().acked(messages);
+            if (times != null) {
+                times.trim(progress.live());
+            }
             wake.run();
         });
     }
@@ -71,7 +74,13 @@ private DeliveredTimes times;
         redeliveries.clear();
         cumulative.drop();
         order = null;
-        deferred = null; times = null;
+        deferred = null;
+        times = null;
+    }
+
+    /** The held messages are checked against the new filter before any of them goes out. */
+    public void filterChanged() {
+        order = null;
     }
 
     /** The consumer stops here. */
@@ -105,8 +114,10 @@ private DeliveredTimes times;
             return;
         }
         boolean positive = body.kind() == AckBody.Kind.ACK || body.kind() == AckBody.Kind.NEXT;
-if (entry != null && (positive || body.kind() == AckBody.Kind.TERM)) { ackAcrossRedrive(entry, ack); }
-if (positive) {
+        if (entry != null && (positive || body.kind() == AckBody.Kind.TERM)) {
+            ackAcrossRedrive(entry, ack);
+        }
+        if (positive) {
             ack(entry, entry == null ? ack.streamSequence() : entry.streamSequence(), ack.deliveries(), now);
         } else if (entry != null) {
             switch (body.kind()) {
@@ -119,12 +130,21 @@ if (positive) {
     }
 
     /** Whether an ack is for a consumer of the same names in another domain. */
-public boolean isForeign(AckSubject ack) { if (times == null) { times = new DeliveredTimes(context); } return times.isForeign(progress.live(), ack); }
+    public boolean isForeign(AckSubject ack) {
+        if (times == null) {
+            times = new DeliveredTimes(context);
+        }
+        return times.isForeign(progress.live(), ack);
+    }
 
-/** A message went out for the first time. */
-public void noteTime(StoredMessage message) { if (times != null) { times.add(message.sequence(), message.timestampNanos()); } }
+    /** A message went out for the first time. */
+    public void noteTime(StoredMessage message) {
+        if (times != null) {
+            times.add(message.sequence(), message.timestampNanos());
+        }
+    }
 
-private void ack(PendingSet.Entry entry, long sequence, long delivery, long now) {
+    private void ack(PendingSet.Entry entry, long sequence, long delivery, long now) {
         if (entry != null) {
             long taken = Math.max(0, now - deliveredAt(entry));
             counts().took(taken + overrun(entry, delivery));
@@ -149,23 +169,41 @@ private void ack(PendingSet.Entry entry, long sequence, long delivery, long now)
     }
 
     /** Redriven messages have no place in the stream's order, so ack policy all covers them in the order of first delivery. */
-private void ackAcrossRedrive(PendingSet.Entry answered, AckSubject ack) {
-if (progress.live().deadLetters() == null || progress.live().config().ackPolicy() != AckPolicy.ALL) { return; }
-long before = Math.min(answered.consumerSequence(), ack.consumerSequence());
-for (PendingSet.Entry e = pending().from(RedrivenMessage.FIRST_KEY); e != null && !e.held() && e.consumerSequence() < before; e = e.next()) {
-if (!e.dead() && progress.ack(e.streamSequence())) { counts().acked(1); finished(e.streamSequence()); } }
-if (answered.streamSequence() >= RedrivenMessage.FIRST_KEY) { ackAll(lastDeliveredBefore(before)); } }
+    private void ackAcrossRedrive(PendingSet.Entry answered, AckSubject ack) {
+        if (progress.live().deadLetters() == null || progress.live().config().ackPolicy() != AckPolicy.ALL) {
+            return;
+        }
+        long before = Math.min(answered.consumerSequence(), ack.consumerSequence());
+        for (PendingSet.Entry e = pending().from(RedrivenMessage.FIRST_KEY);
+                e != null && !e.held() && e.consumerSequence() < before;
+                e = e.next()) {
+            if (!e.dead() && progress.ack(e.streamSequence())) {
+                counts().acked(1);
+                finished(e.streamSequence());
+            }
+        }
+        if (answered.streamSequence() >= RedrivenMessage.FIRST_KEY) {
+            ackAll(lastDeliveredBefore(before));
+        }
+    }
 
-/** The highest pending stream sequence that was first delivered before a consumer sequence, or 0. */
-private long lastDeliveredBefore(long consumerSequence) {
-long low = 0; long high = progress.live().deliveredStream();
-while (low < high) {
-long middle = low + (high - low + 1) / 2;
-PendingSet.Entry entry = pending().from(middle);
-if (entry != null && entry.streamSequence() <= high && entry.consumerSequence() < consumerSequence) { low = entry.streamSequence(); } else { high = middle - 1; } }
-return low; }
+    /** The highest pending stream sequence that was first delivered before a consumer sequence, or 0. */
+    private long lastDeliveredBefore(long consumerSequence) {
+        long low = 0;
+        long high = progress.live().deliveredStream();
+        while (low < high) {
+            long middle = low + (high - low + 1) / 2;
+            PendingSet.Entry entry = pending().from(middle);
+            if (entry != null && entry.streamSequence() <= high && entry.consumerSequence() < consumerSequence) {
+                low = entry.streamSequence();
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
 
-private boolean isCumulative(long sequence) {
+    private boolean isCumulative(long sequence) {
         return progress.live().config().ackPolicy() == AckPolicy.ALL && sequence < RedrivenMessage.FIRST_KEY;
     }
 
@@ -265,7 +303,10 @@ private boolean isCumulative(long sequence) {
     }
 
     /** No client will get this message again. */
-    private void finished(long sequence) { if (times != null) { times.remove(sequence); }
+    private void finished(long sequence) {
+        if (times != null) {
+            times.remove(sequence);
+        }
         forgetDeferred(sequence);
         if (order != null) {
             order.finished(sequence);
@@ -294,7 +335,8 @@ private boolean isCumulative(long sequence) {
                 .maxDeliveries(
                         context.streamName(), name(), progress.live().shownSequence(sequence), entry.deliveries());
         // No stream has a redriven message, so it waits for a dead-letter subject if there is none.
-if (progress.features().hasDeadLetters() || progress.live().redriven(sequence) != null) { progress.write(DeadLetterOps.giveUp(sequence, DeadLetter.Reason.MAX_DELIVER, ""));
+        if (progress.features().hasDeadLetters() || progress.live().redriven(sequence) != null) {
+            progress.write(DeadLetterOps.giveUp(sequence, DeadLetter.Reason.MAX_DELIVER, ""));
         } else {
             progress.exhaust(sequence);
         }
@@ -412,7 +454,8 @@ if (progress.features().hasDeadLetters() || progress.live().redriven(sequence) !
     }
 
     public long memoryBytes() {
-        return redeliveries.memoryBytes() + (times == null ? 0 : times.memoryBytes())
+        return redeliveries.memoryBytes()
+                + (times == null ? 0 : times.memoryBytes())
                 + (order == null ? 0 : order.memoryBytes())
                 + (deferred == null ? 0 : deferred.memoryBytes());
     }

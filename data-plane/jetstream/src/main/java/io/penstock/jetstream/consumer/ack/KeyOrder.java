@@ -75,12 +75,24 @@ public final class KeyOrder {
                 }
                 redrivenKnownBelow = entry.streamSequence() + 1;
             }
-            if (!entry.dead()) {
+            if (entry.held() && isFilteredOut(entry.streamSequence())) {
+                // An ack would remove it from a work queue.
+                progress.exhaust(entry.streamSequence());
+            } else if (!entry.dead()) {
                 add(entry.streamSequence(), subjectOf(entry.streamSequence()), entry.held());
             }
             allowance.spend(LOOKUP_UNITS);
         }
         return false;
+    }
+
+    private boolean isFilteredOut(long sequence) {
+        ConsumerState live = progress.live();
+        if (live.filter().isAll() || live.redriven(sequence) != null) {
+            return false;
+        }
+        String subject = context.store().subjectOf(sequence);
+        return subject != null && !live.filter().matches(subject);
     }
 
     private String subjectOf(long sequence) {
