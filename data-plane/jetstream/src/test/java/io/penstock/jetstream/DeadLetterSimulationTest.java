@@ -3,11 +3,12 @@ package io.penstock.jetstream;
 import static io.penstock.jetstream.TestingNodes.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.TestingNodes.Inbox;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.jetstream.JetStreamJson;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -32,7 +33,12 @@ class DeadLetterSimulationTest {
 
     @Test
     void losesNoneAndDoublesNone() {
-        Seeds.play("deadletters", 150, seed -> new Run(seed).play());
+        Seeds.play("deadletters", 150, seed -> new Run(seed, false).play());
+    }
+
+    @Test
+    void losesNoneWhileTheConsumerIsReconfigured() {
+        Seeds.play("reconfigured", 48, seed -> new Run(seed, true).play());
     }
 
     private static final class Run {
@@ -40,6 +46,14 @@ class DeadLetterSimulationTest {
         private final TestingFaults faults;
         private final Random random;
         private final boolean keyed;
+        private final boolean changing;
+        private final boolean ackAll;
+        private final boolean togglesKey;
+        private boolean workQueue;
+
+        /** Whether the filter leaves out S.2 and S.3. */
+        private boolean narrowed;
+
         private final Set<String> published = new TreeSet<>();
 
         /** The values for which an ack was sent. */
@@ -55,7 +69,10 @@ class DeadLetterSimulationTest {
 
         private record InFlight(String value, long pulledAt) {}
 
-        Run(int seed) {
+        Run(int seed, boolean changing) {
+            this.changing = changing;
+            ackAll = changing && seed % 3 == 0;
+            togglesKey = changing && seed % 3 == 1;
             nodes = new TestingNodes(seed);
             faults = new TestingFaults(nodes);
             random = nodes.cluster.random();
@@ -63,21 +80,13 @@ class DeadLetterSimulationTest {
         }
 
         void play() {
+            workQueue = random.nextBoolean() && !ackAll;
             nodes.create(
-                    "S",
-                    "\"subjects\":[\"S.*\"],\"retention\":\"" + (random.nextBoolean() ? "workqueue" : "interest")
-                            + "\"");
+                    "S", "\"subjects\":[\"S.*\"],\"retention\":\"" + (workQueue ? "workqueue" : "interest") + "\"");
             String small = "\"duplicate_window\":100000000,\"discard\":\"new\",\"max_msgs\":";
             nodes.create("DEAD", "\"subjects\":[\"dead\"]," + small + (3 + random.nextInt(20)));
             nodes.create("RETRY", "\"subjects\":[\"retry\"]," + small + (3 + random.nextInt(20)));
-            String metadata =
-                    "\"penstock.dead_letter_subject\":\"dead\"" + (keyed ? ",\"penstock.key_token\":\"2\"" : "");
-            JsonNode made = nodes.createConsumer(
-                    "S",
-                    "c",
-                    "\"ack_policy\":\"explicit\",\"max_deliver\":2,\"ack_wait\":" + ACK_WAIT + ",\"metadata\":{"
-                            + metadata + "}");
-            assertThat(made.get("error")).isNull();
+            configure(true, keyed, false);
             nodes.move("DEAD", TestingNodes.OTHER);
             for (int step = 0; step < STEPS; step++) {
                 faults.dangerous(true);
@@ -91,7 +100,44 @@ class DeadLetterSimulationTest {
             end();
         }
 
+        private void configure(boolean deadLetters, boolean byKey, boolean narrow) {
+            ObjectNode request = JetStreamJson.object().put("stream_name", "S");
+            ObjectNode config = request.putObject("config")
+                    .put("durable_name", "c")
+                    .put("ack_policy", ackAll ? "all" : "explicit")
+                    .put("max_deliver", changing ? 1 + random.nextInt(2) : 2)
+                    .put("ack_wait", ACK_WAIT);
+            ObjectNode metadata = config.putObject("metadata");
+            if (deadLetters) {
+                metadata.put("penstock.dead_letter_subject", "dead");
+            }
+            if (byKey) {
+                metadata.put("penstock.key_token", "2");
+            }
+            if (narrow) {
+                config.putArray("filter_subjects").add("S.0").add("S.1");
+            }
+            for (int tries = 0; ; tries++) {
+                Message made = nodes.request(5 * SECOND, "$JS.API.CONSUMER.CREATE.S.c", request.toString());
+                faults.bury();
+                if (made != null && made.payload().contains("\"config\"")) {
+                    narrowed = narrow;
+                    return;
+                }
+                faults.dangerous(false);
+                faults.restart();
+                nodes.cluster.run(SECOND);
+                assertThat(tries).as("%s", made).isLessThan(100);
+            }
+        }
+
         private void step() {
+            if (changing && random.nextInt(10) == 0) {
+                configure(
+                        random.nextBoolean(),
+                        togglesKey ? random.nextBoolean() : keyed,
+                        workQueue && random.nextBoolean());
+            }
             switch (random.nextInt(34)) {
                 case 0, 1, 2, 3, 4, 5 -> publish();
                 case 6, 7, 8, 9, 10, 11 -> pull(random.nextLong(300 * MILLI));
@@ -142,7 +188,12 @@ class DeadLetterSimulationTest {
             for (Message message : box.messages) {
                 if (message.reply() != null) {
                     open.add(message);
-                    if (keyed) {
+                    if (narrowed
+                            && message.header("Penstock-Redriven") == null
+                            && message.reply().startsWith("$JS.ACK.S.c.1.")) {
+                        assertThat(message.subject()).as("a first delivery").isIn("S.0", "S.1");
+                    }
+                    if (keyed && !togglesKey) {
                         checkKey(message, pulledAt);
                     }
                 }
@@ -175,13 +226,14 @@ class DeadLetterSimulationTest {
         }
 
         private void answer(Message message) {
-            boolean good = message.payload().startsWith("good") && random.nextInt(4) > 0;
+            // Under ack policy all an ack would excuse any earlier loss, and so would a term without dead letters.
+            boolean good = !ackAll && message.payload().startsWith("good") && random.nextInt(4) > 0;
             if (good) {
                 acked.add(message.payload());
             }
             inFlight.computeIfPresent(
                     message.subject(), (_, last) -> last.value.equals(message.payload()) ? null : last);
-            nodes.send(message.reply(), null, good ? "+ACK" : random.nextBoolean() ? "+TERM" : "-NAK");
+            nodes.send(message.reply(), null, good ? "+ACK" : !changing && random.nextBoolean() ? "+TERM" : "-NAK");
         }
 
         private void redrive() {
@@ -197,6 +249,9 @@ class DeadLetterSimulationTest {
         private void end() {
             faults.end(STREAMS);
             faults.equal("after the faults");
+            if (changing) {
+                configure(true, keyed, false);
+            }
             for (String name : List.of("DEAD", "RETRY")) {
                 nodes.assign(
                         name,
@@ -222,17 +277,40 @@ class DeadLetterSimulationTest {
                     .map(Message::payload)
                     .toList();
             assertThat(copies).as("dead letters").doesNotHaveDuplicates();
+            List<String> kept = TestingWorker.payloads(
+                    TestingWorker.stored(nodes.stream("S").machine()));
             assertThat(published)
                     .as("neither acknowledged nor a dead letter")
-                    .filteredOn(value -> !acked.contains(value) && !copies.contains(value))
+                    .filteredOn(value -> !acked.contains(value) && !copies.contains(value) && !kept.contains(value))
                     .isEmpty();
+            if (ackAll) {
+                redriveAndAckTheLastOfEachBatch();
+            }
+        }
+
+        private void redriveAndAckTheLastOfEachBatch() {
+            assertThat(nodes.api("CONSUMER.REDRIVE.S.c", "{\"all\":true}").get("error"))
+                    .isNull();
+            for (int round = 0; round == 0 || !finished(); round++) {
+                assertThat(round).isLessThan(500);
+                pull(200 * MILLI);
+                if (!open.isEmpty()) {
+                    nodes.request(SECOND, open.getLast().reply(), "+ACK");
+                    assertThat(nodes.stream("S").consumer("c").live().ackPending())
+                            .as("pending after the last ack")
+                            .isZero();
+                    open.clear();
+                }
+            }
         }
 
         private boolean finished() {
             StreamLeader stream = nodes.stream("S");
             ConsumerState consumer = stream == null ? null : stream.machine().consumer("c");
             return consumer != null
-                    && stream.machine().store().state().messages() == 0
+                    && (changing
+                            ? stream.consumer("c").numPending() == 0
+                            : stream.machine().store().state().messages() == 0)
                     && consumer.pending().isEmpty()
                     && !consumer.hasDeadLetterWork();
         }
