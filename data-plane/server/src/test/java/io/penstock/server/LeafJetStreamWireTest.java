@@ -339,4 +339,24 @@ settle(edge, hub);
 edge.publish("old", bytes("m")); settle(edge, hub);
 
 assertThat(one.getPendingMessageCount() + two.getPendingMessageCount()).isOne(); }
+
+@Test void aConsumerGoesOnBehindAMessageThatAClientOrLinkIsDenied() throws Exception {
+String users = withDomain("hub").replace("{user: a,", "{user: n, password: p, permissions { subscribe { deny: s.hidden } }}, {user: a,");
+TestingNode node = sites.start(OURS, "hub", users + listener());
+Connection hub = sites.connect(node, "n");
+Connection edge = sites.connect(sites.start(REFERENCE, "edge", withDomain("edge") + remote("n", port, "account: A")), "a");
+request(hub, "$JS.API.STREAM.CREATE.S", "{'name':'S','subjects':['s.*']}");
+for (String subject : List.of("s.a", "s.hidden", "s.b")) { request(hub, subject, ""); }
+
+createConsumer(hub, "S", "c", "'ack_policy':'explicit'");
+Subscription pulled = pull(hub, "S.c", "{\"batch\":3,\"no_wait\":true}");
+assertThat(pulled.nextMessage(PATIENCE).getSubject()).isEqualTo("s.a");
+assertThat(pulled.nextMessage(PATIENCE).getSubject()).isEqualTo("s.b");
+assertThat(pulled.nextMessage(PATIENCE).isStatusMessage()).isTrue();
+assertThat(hub.jetStreamManagement().getConsumerInfo("S", "c").getNumAckPending()).isEqualTo(3);
+
+Subscription pushed = edge.subscribe("push");
+createConsumer(hub, "S", "p", "'ack_policy':'none','deliver_subject':'push'");
+assertThat(pushed.nextMessage(PATIENCE).getReplyTo()).startsWith("$JS.ACK.S.p.1.1.1.");
+assertThat(pushed.nextMessage(PATIENCE).getReplyTo()).startsWith("$JS.ACK.S.p.1.3.2."); }
 }

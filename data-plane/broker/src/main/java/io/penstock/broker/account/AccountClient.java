@@ -76,12 +76,17 @@ final class AccountClient implements InternalClient {
 
     @Override
     public boolean deliver(String route, String subject, String reply, byte[] headers, byte[] payload) {
+        return offer(route, subject, reply, headers, payload) == Outcome.RECEIVED;
+    }
+
+    @Override
+    public Outcome offer(String route, String subject, String reply, byte[] headers, byte[] payload) {
         return send(route, subject, reply, headers, payload, Content::set);
     }
 
     @Override
     public boolean deliver(String route, String subject, String reply, ByteBuffer headers, ByteBuffer payload) {
-        return send(route, subject, reply, headers, payload, Content::set);
+        return send(route, subject, reply, headers, payload, Content::set) == Outcome.RECEIVED;
     }
 
     @Override
@@ -111,13 +116,13 @@ final class AccountClient implements InternalClient {
         void fill(Content content, T headers, T payload);
     }
 
-    private <T> boolean send(String route, String subject, String reply, T headers, T payload, Filler<T> filler) {
+    private <T> Outcome send(String route, String subject, String reply, T headers, T payload, Filler<T> filler) {
         Lane lane = lanes.enter();
         Router router = context.routers().of(lane);
         Envelope message = router.begin();
         try {
             if (message == null) {
-                return false;
+                return Outcome.NO_RECEIVER;
             }
             message.open(origin, account);
             message.setSubject(route);
@@ -130,7 +135,11 @@ final class AccountClient implements InternalClient {
             if (trace.system()) {
                 ProtocolTrace.published(trace, origin.kind(), message);
             }
-            return router.route(message) > 0;
+            int withheld = router.withheld();
+            if (router.route(message) > 0) {
+                return Outcome.RECEIVED;
+            }
+            return router.withheld() == withheld ? Outcome.NO_RECEIVER : Outcome.WITHHELD;
         } finally {
             if (message != null) {
                 router.end(message);

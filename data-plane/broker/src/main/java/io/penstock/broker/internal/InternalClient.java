@@ -56,6 +56,19 @@ public interface InternalClient {
         return deliver(route, subject, reply, headerBytes, payloadBytes);
     }
 
+    /** What became of a delivery. */
+    enum Outcome {
+        RECEIVED,
+        /** Somebody listens, but a permission or a size limit keeps this message from them. */
+        WITHHELD,
+        NO_RECEIVER
+    }
+
+    /** As {@code deliver}, and tells why nobody received it. */
+    default Outcome offer(String route, String subject, String reply, byte[] headers, byte[] payload) {
+        return deliver(route, subject, reply, headers, payload) ? Outcome.RECEIVED : Outcome.NO_RECEIVER;
+    }
+
     /** Tells the sender of a request that nobody took it, if its connection has asked for such notices. */
     default void noResponders(String subject, String reply) {
         String status = "NATS/1.0 503\r\nNats-Subject: " + subject + "\r\n\r\n";

@@ -232,8 +232,7 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
     @Override
     public boolean deliver(Lane from, Envelope message, Slice subject, int place) {
         if ((shownFilter != null && !message.shownSlice().isEmpty() && shownFilter.denies(message.subject()))
-                || isTooLarge(message)
-                || !takesMore(from, message.publisherSocket())) {
+                || isTooLarge(message)) { message.withhold(); return false; } if (!takesMore(from, message.publisherSocket())) {
             return false;
         }
         Outbox outbox = from.outbox(this);

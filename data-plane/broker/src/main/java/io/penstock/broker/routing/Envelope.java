@@ -45,8 +45,8 @@ public final class Envelope implements RoutedMessage {
     /** Whether it came through a service import, so that even the publisher itself may receive it. */
     private boolean forwarded;
 
-/** Whether a mapping changed its subject after a leaf node had chosen the queue groups. */
-private boolean mapped;
+    /** Whether a mapping changed its subject after a leaf node had chosen the queue groups. */
+    private boolean mapped;
 
     /** Whether it entered this account over a gateway, on this node or another of the cluster. */
     private boolean fromRegion;
@@ -75,7 +75,8 @@ private boolean mapped;
         if (account != in) {
             account = in;
         }
-        forwarded = false; mapped = false;
+        forwarded = false;
+        mapped = false;
         fromRegion = false;
         broken = false;
         shown.clear();
@@ -128,7 +129,8 @@ private boolean mapped;
     /** Takes over the message of another envelope. */
     void copy(Envelope from) {
         open(from.source, from.account);
-        forwarded = from.forwarded; mapped = from.mapped;
+        forwarded = from.forwarded;
+        mapped = from.mapped;
         fromRegion = from.fromRegion;
         hidden = from.hidden;
         broken = from.broken;
@@ -205,9 +207,12 @@ private boolean mapped;
 
     /** Whether only the queue groups in {@link #queues} get it. */
     boolean namesQueues() {
-        return isRemote() || (source instanceof Origin.Leaf && !forwarded && !mapped); }
+        return isRemote() || (source instanceof Origin.Leaf && !forwarded && !mapped);
+    }
 
-public void setMapped() { mapped = true; }
+    public void setMapped() {
+        mapped = true;
+    }
 
     /** False for a message from a hub, which sends a copy to each node of a spoke that wants one. */
     boolean crossesRoutes() {
@@ -264,6 +269,11 @@ public void setMapped() { mapped = true; }
         return content.payloadLength() == 0
                 && content.headers().startsWith(NO_RESPONDERS)
                 && !(source instanceof Origin.Client);
+    }
+
+    /** Notes that a receiver listens but must not get this message. */
+    public void withhold() {
+        router.countWithheld();
     }
 
     boolean isForwarded() {
@@ -358,9 +368,12 @@ public void setMapped() { mapped = true; }
         return hidden;
     }
 
-    @Override public boolean isLeafLinked() { return !leafCluster.isEmpty() || account.graph().isLeafLinked(); }
+    @Override
+    public boolean isLeafLinked() {
+        return !leafCluster.isEmpty() || account.graph().isLeafLinked();
+    }
 
-@Override
+    @Override
     public RoutingAccount account() {
         return account;
     }

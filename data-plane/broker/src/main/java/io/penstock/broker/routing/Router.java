@@ -20,7 +20,7 @@ public final class Router {
     private final QueueRelay relay;
     private final LeafRouter leaves;
     private final Envelope[] envelopes = new Envelope[MAX_DEPTH];
-    private int depth;
+    private int depth; private int withheld;
 
     Router(Lane lane, String serverName) {
         this.lane = lane;
@@ -48,7 +48,12 @@ public final class Router {
         }
     }
 
-    /** Routes a message and returns the number of receivers. */
+    /** A running count of the deliveries that were kept from a receiver. */
+public int withheld() { return withheld; }
+
+void countWithheld() { withheld++; }
+
+/** Routes a message and returns the number of receivers. */
     public int route(Envelope message) {
         if (message.isBroken()) {
             LOG.warn(
@@ -214,7 +219,7 @@ public final class Router {
         Slice shown = message.shownSlice();
         if (shown.isEmpty()) {
             shown = hop.subject() == null ? message.subjectSlice() : hop.subject();
-        } else if (isShownDenied(receiver, sub, message)) {
+        } else if (isShownDenied(receiver, sub, message)) { countWithheld();
             return 0;
         }
         if (!receiver.takesMore(lane, message.publisherSocket())) {

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.account;
 
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.InternalClient.Outcome;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.jetstream.loop.LoopContext;
@@ -47,12 +48,12 @@ public final class AccountContext {
     }
 
     /** Hands a stream's message to the subscribers of {@code route} at the end of the turn. */
-    public boolean deliver(String route, String subject, String reply, byte[] headers, byte[] payload) {
+    public Outcome deliver(String route, String subject, String reply, byte[] headers, byte[] payload) {
         if (client == null) {
-            return false;
+            return Outcome.NO_RECEIVER;
         }
         loop.touched(client);
-        return client.deliver(route, subject, reply, headers, payload);
+        return client.offer(route, subject, reply, headers, payload);
     }
 
     public boolean hasInterest(String subject) {

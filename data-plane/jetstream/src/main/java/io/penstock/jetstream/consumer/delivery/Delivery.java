@@ -1,11 +1,13 @@
 package io.penstock.jetstream.consumer.delivery;
 
+import io.penstock.broker.internal.InternalClient.Outcome;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.consumer.ack.AckProcessor;
 import io.penstock.jetstream.consumer.ack.KeyOrder;
 import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.DeadLetterState;
 import io.penstock.jetstream.state.consumer.PendingSet;
@@ -275,7 +277,14 @@ public final class Delivery {
         long now = context.loop().steady();
         allowance.delivered(size + (config().headersOnly() ? message.payload().length : 0));
         if (push != null) {
-            if (!outlet.deliver(push.subject(), out)) {
+            Outcome outcome = outlet.deliver(push.subject(), out);
+            // A mirror or source must not pass over a message.
+            if (outcome == Outcome.WITHHELD
+                    && ConsumerRules.counts(config())
+                    && config().ackPolicy() != AckPolicy.FLOW_CONTROL) {
+                return withheld(message, again, now);
+            }
+            if (outcome != Outcome.RECEIVED) {
                 push.lostInterest();
                 return false;
             }
@@ -287,7 +296,12 @@ public final class Delivery {
         for (PullWaiter waiter = pulls.next(size, backlog, now);
                 waiter != null;
                 waiter = pulls.next(size, backlog, now)) {
-            if (outlet.deliver(waiter.reply(), out.pinned(pulls.pin().id()))) {
+            Outcome outcome =
+                    outlet.deliver(waiter.reply(), out.pinned(pulls.pin().id()));
+            if (outcome == Outcome.WITHHELD) {
+                return withheld(message, again, now);
+            }
+            if (outcome == Outcome.RECEIVED) {
                 delivered(message, again, now);
                 pulls.sent(waiter, size, now);
                 return true;
@@ -298,7 +312,24 @@ public final class Delivery {
         return config().priorityPolicy() != null && atEnd();
     }
 
-    private void delivered(StoredMessage message, PendingSet.Entry again, long now) { if (again == null || (again.held() && again.streamSequence() == message.sequence())) { acks.noteTime(message); }
+    /**
+     * Goes on behind a message that its receiver must not get. It stays pending if the consumer takes acks. Otherwise it gets
+     * no consumer sequence, because an ordered consumer starts again at a gap.
+     */
+    private boolean withheld(StoredMessage message, PendingSet.Entry again, long now) {
+        if (config().ackPolicy() == AckPolicy.NONE) {
+            progress.skipTo(message.sequence());
+            undelivered.delivered();
+        } else {
+            delivered(message, again, now);
+        }
+        return true;
+    }
+
+    private void delivered(StoredMessage message, PendingSet.Entry again, long now) {
+        if (again == null || (again.held() && again.streamSequence() == message.sequence())) {
+            acks.noteTime(message);
+        }
         if (again != null) {
             acks.delivered(again, now);
             return;

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.consumer.delivery;
 
+import io.penstock.broker.internal.InternalClient.Outcome;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.header.Headers;
@@ -49,8 +50,8 @@ record Outgoing(String subject, String reply, byte[] headers, byte[] payload) {
                 : new Outgoing(subject, reply, Headers.append(headers, "Nats-Pin-Id: " + id + "\r\n"), payload);
     }
 
-    /** Hands it to the subscribers of {@code route}; answers whether there were any. */
-    boolean deliver(AccountContext account, String route) {
+    /** Hands it to the subscribers of {@code route}. */
+    Outcome deliver(AccountContext account, String route) {
         return account.deliver(route, subject, reply, headers, payload);
     }
 

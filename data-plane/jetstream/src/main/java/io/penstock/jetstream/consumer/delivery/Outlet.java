@@ -1,5 +1,6 @@
 package io.penstock.jetstream.consumer.delivery;
 
+import io.penstock.broker.internal.InternalClient.Outcome;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.state.header.Headers;
@@ -33,16 +34,16 @@ final class Outlet {
         this.wake = wake;
     }
 
-    /** Answers whether anybody listens. If so, the caller notes the delivery within this turn. */
-    boolean deliver(String route, Outgoing message) {
+    /** If the message is received, the caller notes the delivery within this turn. */
+    Outcome deliver(String route, Outgoing message) {
         if (waitingBytes == 0 && progress.features().keyToken() == 0) {
             return message.deliver(account, route);
         }
         if (!account.hasInterest(route)) {
-            return false;
+            return Outcome.NO_RECEIVER;
         }
         queue(new Item(route, message));
-        return true;
+        return Outcome.RECEIVED;
     }
 
     /** Sends a message that has only a status and header lines. */
