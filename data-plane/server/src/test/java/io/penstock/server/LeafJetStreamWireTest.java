@@ -293,70 +293,120 @@ class LeafJetStreamWireTest {
                 .awaitLog("extending a JetStream domain over a leaf link is not available");
     }
 
-private static Message request(Connection at, String subject, String json) throws Exception {
-return at.request(subject, bytes(json.replace('\'', '"')), PATIENCE); }
+    private static Message request(Connection at, String subject, String json) throws Exception {
+        return at.request(subject, bytes(json.replace('\'', '"')), PATIENCE);
+    }
 
-private static void createConsumer(Connection at, String stream, String name, String more) throws Exception {
-Message made = request(at, "$JS.API.CONSUMER.CREATE." + stream + "." + name,
-"{'stream_name':'%s','config':{'durable_name':'%s',%s}}".formatted(stream, name, more));
-assertThat(new String(made.getData(), StandardCharsets.UTF_8)).doesNotContain("err_code"); }
+    private static void createConsumer(Connection at, String stream, String name, String more) throws Exception {
+        Message made = request(
+                at,
+                "$JS.API.CONSUMER.CREATE." + stream + "." + name,
+                "{'stream_name':'%s','config':{'durable_name':'%s',%s}}".formatted(stream, name, more));
+        assertThat(new String(made.getData(), StandardCharsets.UTF_8)).doesNotContain("err_code");
+    }
 
-private static Subscription pull(Connection at, String consumer, String body) {
-Subscription inbox = at.subscribe(at.createInbox());
-at.publish("$JS.API.CONSUMER.MSG.NEXT." + consumer, inbox.getSubject(), bytes(body));
-return inbox; }
+    private static Subscription pull(Connection at, String consumer, String body) {
+        Subscription inbox = at.subscribe(at.createInbox());
+        at.publish("$JS.API.CONSUMER.MSG.NEXT." + consumer, inbox.getSubject(), bytes(body));
+        return inbox;
+    }
 
-@Test void anAckInAnotherDomainLeavesAJobOfTheSameNamesAlone() throws Exception {
-Connection hub = sites.connect(sites.start(OURS, "hub", withDomain("hub") + listener()), "a");
-Connection edge = sites.connect(sites.start(REFERENCE, "edge", withDomain("edge") + remote("a", port, "account: A")), "a");
-request(hub, "$JS.API.STREAM.CREATE.JOBS", "{'name':'JOBS','subjects':['h'],'retention':'workqueue'}");
-request(edge, "$JS.API.STREAM.CREATE.JOBS", "{'name':'JOBS','subjects':['e'],'retention':'workqueue'}");
-createConsumer(hub, "JOBS", "c", "'ack_policy':'explicit'");
-createConsumer(edge, "JOBS", "c", "'ack_policy':'explicit'");
-settle(edge, hub);
+    @Test
+    void anAckInAnotherDomainLeavesAJobOfTheSameNamesAlone() throws Exception {
+        Connection hub = sites.connect(sites.start(OURS, "hub", withDomain("hub") + listener()), "a");
+        Connection edge = sites.connect(
+                sites.start(REFERENCE, "edge", withDomain("edge") + remote("a", port, "account: A")), "a");
+        request(hub, "$JS.API.STREAM.CREATE.JOBS", "{'name':'JOBS','subjects':['h'],'retention':'workqueue'}");
+        request(edge, "$JS.API.STREAM.CREATE.JOBS", "{'name':'JOBS','subjects':['e'],'retention':'workqueue'}");
+        createConsumer(hub, "JOBS", "c", "'ack_policy':'explicit'");
+        createConsumer(edge, "JOBS", "c", "'ack_policy':'explicit'");
+        settle(edge, hub);
 
-// The hub reads the first job's time from the store, and remembers those of the others.
-for (String answer : List.of("+ACK", "+ACK", "+TERM")) {
-request(hub, "h", "job"); request(edge, "e", "job");
-Message own = pull(hub, "JOBS.c", "1").nextMessage(PATIENCE);
-request(edge, pull(edge, "JOBS.c", "1").nextMessage(PATIENCE).getReplyTo(), answer);
-settle(edge, hub);
+        // The hub reads the first job's time from the store, and remembers those of the others.
+        for (String answer : List.of("+ACK", "+ACK", "+TERM")) {
+            request(hub, "h", "job");
+            request(edge, "e", "job");
+            Message own = pull(hub, "JOBS.c", "1").nextMessage(PATIENCE);
+            request(edge, pull(edge, "JOBS.c", "1").nextMessage(PATIENCE).getReplyTo(), answer);
+            settle(edge, hub);
 
-assertThat(hub.jetStreamManagement().getConsumerInfo("JOBS", "c").getNumAckPending()).isOne();
-request(edge, own.getReplyTo(), answer);
-await("the hub's own ack", () -> stored(hub, "JOBS") == 0);
-} }
+            assertThat(hub.jetStreamManagement().getConsumerInfo("JOBS", "c").getNumAckPending())
+                    .isOne();
+            request(edge, own.getReplyTo(), answer);
+            await("the hub's own ack", () -> stored(hub, "JOBS") == 0);
+        }
+    }
 
-@ParameterizedTest @EnumSource void aMappedMessageFromALinkReachesAQueueGroup(TestingProgram asHub) throws Exception {
-String mapping = withDomain("hub").replace("A {", "A { mappings { old: new },");
-Connection hub = sites.connect(sites.start(asHub, "hub", mapping + listener()), "a");
-Connection edge = sites.connect(sites.start(REFERENCE, "edge", withDomain("edge") + remote("a", port, "account: A")), "a");
-Subscription one = hub.subscribe("new", "q"); Subscription two = hub.subscribe("new", "q");
-settle(edge, hub);
-// The first probe may have been part of the link's initial interest, which has no order.
-settle(edge, hub);
+    @ParameterizedTest
+    @EnumSource
+    void aMappedMessageFromALinkReachesAQueueGroup(TestingProgram asHub) throws Exception {
+        String mapping = withDomain("hub").replace("A {", "A { mappings { old: new },");
+        Connection hub = sites.connect(sites.start(asHub, "hub", mapping + listener()), "a");
+        Connection edge = sites.connect(
+                sites.start(REFERENCE, "edge", withDomain("edge") + remote("a", port, "account: A")), "a");
+        Subscription one = hub.subscribe("new", "q");
+        Subscription two = hub.subscribe("new", "q");
+        settle(edge, hub);
+        // The first probe may have been part of the link's initial interest, which has no order.
+        settle(edge, hub);
 
-edge.publish("old", bytes("m")); settle(edge, hub);
+        edge.publish("old", bytes("m"));
+        settle(edge, hub);
 
-assertThat(one.getPendingMessageCount() + two.getPendingMessageCount()).isOne(); }
+        assertThat(one.getPendingMessageCount() + two.getPendingMessageCount()).isOne();
+    }
 
-@Test void aConsumerGoesOnBehindAMessageThatAClientOrLinkIsDenied() throws Exception {
-String users = withDomain("hub").replace("{user: a,", "{user: n, password: p, permissions { subscribe { deny: s.hidden } }}, {user: a,");
-TestingNode node = sites.start(OURS, "hub", users + listener());
-Connection hub = sites.connect(node, "n");
-Connection edge = sites.connect(sites.start(REFERENCE, "edge", withDomain("edge") + remote("n", port, "account: A")), "a");
-request(hub, "$JS.API.STREAM.CREATE.S", "{'name':'S','subjects':['s.*']}");
-for (String subject : List.of("s.a", "s.hidden", "s.b")) { request(hub, subject, ""); }
+    @Test
+    void aConsumerGoesOnBehindAMessageThatAClientOrLinkIsDenied() throws Exception {
+        String users = withDomain("hub")
+                .replace(
+                        "{user: a,", "{user: n, password: p, permissions { subscribe { deny: s.hidden } }}, {user: a,");
+        TestingNode node = sites.start(OURS, "hub", users + listener());
+        Connection hub = sites.connect(node, "n");
+        Connection edge = sites.connect(
+                sites.start(REFERENCE, "edge", withDomain("edge") + remote("n", port, "account: A")), "a");
+        request(hub, "$JS.API.STREAM.CREATE.S", "{'name':'S','subjects':['s.*']}");
+        for (String subject : List.of("s.a", "s.hidden", "s.b")) {
+            request(hub, subject, "");
+        }
 
-createConsumer(hub, "S", "c", "'ack_policy':'explicit'");
-Subscription pulled = pull(hub, "S.c", "{\"batch\":3,\"no_wait\":true}");
-assertThat(pulled.nextMessage(PATIENCE).getSubject()).isEqualTo("s.a");
-assertThat(pulled.nextMessage(PATIENCE).getSubject()).isEqualTo("s.b");
-assertThat(pulled.nextMessage(PATIENCE).isStatusMessage()).isTrue();
-assertThat(hub.jetStreamManagement().getConsumerInfo("S", "c").getNumAckPending()).isEqualTo(3);
+        createConsumer(hub, "S", "c", "'ack_policy':'explicit'");
+        Subscription pulled = pull(hub, "S.c", "{\"batch\":3,\"no_wait\":true}");
+        assertThat(pulled.nextMessage(PATIENCE).getSubject()).isEqualTo("s.a");
+        assertThat(pulled.nextMessage(PATIENCE).getSubject()).isEqualTo("s.b");
+        assertThat(pulled.nextMessage(PATIENCE).isStatusMessage()).isTrue();
+        assertThat(hub.jetStreamManagement().getConsumerInfo("S", "c").getNumAckPending())
+                .isEqualTo(3);
 
-Subscription pushed = edge.subscribe("push");
-createConsumer(hub, "S", "p", "'ack_policy':'none','deliver_subject':'push'");
-assertThat(pushed.nextMessage(PATIENCE).getReplyTo()).startsWith("$JS.ACK.S.p.1.1.1.");
-assertThat(pushed.nextMessage(PATIENCE).getReplyTo()).startsWith("$JS.ACK.S.p.1.3.2."); }
+        Subscription pushed = edge.subscribe("push");
+        createConsumer(hub, "S", "p", "'ack_policy':'none','deliver_subject':'push'");
+        assertThat(pushed.nextMessage(PATIENCE).getReplyTo()).startsWith("$JS.ACK.S.p.1.1.1.");
+        assertThat(pushed.nextMessage(PATIENCE).getReplyTo()).startsWith("$JS.ACK.S.p.1.3.2.");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aMessageThatASourceEnlargedLeavesTheLinkOpen(TestingProgram asEdge) throws Exception {
+        TestingNode node = sites.start(OURS, "hub", withDomain("hub") + listener());
+        Connection hub = sites.connect(node, "a");
+        Connection edge =
+                sites.connect(sites.start(asEdge, "edge", withDomain("edge") + remote("a", port, "account: A")), "a");
+        request(hub, "$JS.API.STREAM.CREATE.S", "{'name':'S'}");
+        request(hub, "$JS.API.STREAM.CREATE.ALL", "{'name':'ALL','sources':[{'name':'S'}]}");
+        request(hub, "S", "x".repeat(1 << 20));
+        settle(edge, hub);
+
+        request(
+                edge,
+                "$JS.API.STREAM.CREATE.M",
+                "{'name':'M','mirror':{'name':'ALL','external':{'api':'$JS.hub.API'}}}");
+
+        if (asEdge == OURS) {
+            await("the copy", () -> stored(edge, "M") == 1);
+        } else {
+            node.awaitLog("max_payload of 1048576 bytes are not sent");
+        }
+        settle(hub, edge);
+        assertThat(node.log()).doesNotContain("Leafnode connection closed");
+    }
 }

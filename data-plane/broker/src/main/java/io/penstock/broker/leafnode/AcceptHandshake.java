@@ -161,7 +161,9 @@ final class AcceptHandshake implements Handshake {
                     peer,
                     denied,
                     connect.path("is_hub").asBoolean(),
-                    connect.path("isolate").asBoolean());
+                    connect.path("isolate").asBoolean(),
+                    connect.path("max_payload").asInt(),
+                    connect.path("max_extra_headers").asInt());
             link.session.stopTimer();
             ReadPause pause = link.pauseInput();
             authenticate(
@@ -175,7 +177,8 @@ final class AcceptHandshake implements Handshake {
     }
 
     /** What CONNECT asks for besides the login. */
-    private record Wishes(LeafPeer peer, List<String> denied, boolean hub, boolean isolate) {}
+    private record Wishes(
+            LeafPeer peer, List<String> denied, boolean hub, boolean isolate, int maxPayload, int extraHeaders) {}
 
     /** Asks who the other side is, by the configuration in force. */
     static void authenticate(LeafContext context, LeafConnection link, Consumer<AuthResult> answer) {
@@ -227,7 +230,8 @@ final class AcceptHandshake implements Handshake {
                 wishes.hub(),
                 wishes.isolate() || context.leaves().isolate(),
                 true,
-                0);
+                wishes.maxPayload(),
+                wishes.extraHeaders());
         link.session.open(terms, login, () -> {
             ObjectNode info = info(link).put("connect_info", true).put("remote_account", account.name());
             RouteInfo.subjects(info, "import", subscribe);

@@ -115,6 +115,11 @@ final class DialHandshake implements Handshake {
                 .put("cluster", Objects.requireNonNullElse(server.cluster(), server.name()))
                 .put("remote_account", attempt.account.name())
                 .put("protocol", AcceptHandshake.PROTOCOL)
+                .put(
+                        "max_payload",
+                        UserLimits.UNLIMITED
+                                .within(attempt.account.limits(), context.options())
+                                .maxPayload())
                 .put("compress_mode", compression.text())
                 .put("is_hub", attempt.remote.has(LeafRemote.Flag.HUB))
                 .put("isolate", attempt.remote.has(LeafRemote.Flag.REQUEST_ISOLATION));
@@ -139,7 +144,8 @@ final class DialHandshake implements Handshake {
                 !remote.has(LeafRemote.Flag.HUB),
                 remote.has(LeafRemote.Flag.ISOLATE) || context.leaves().isolate(),
                 false,
-                info.path("max_payload").asInt());
+                info.path("max_payload").asInt(),
+                info.path("max_extra_headers").asInt());
         // The hub's permissions describe this node, and only deny_imports says what the hub may publish here.
         Permissions ofHub =
                 new Permissions(new SubjectPermission(List.of(), remote.denyImports()), SubjectPermission.ALL, null);

@@ -241,15 +241,14 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
         return true;
     }
 
-    /** The hub would close the link, and all that waits on it would be lost. */
+    /** The other side would close the link. A nats-server that dials does not tell its limit, so ours is assumed. */
     private boolean isTooLarge(Envelope message) {
-        int most = terms.peerMaxPayload();
-        if (most <= 0 || message.content().length() <= most) {
+        int most = terms.peerMaxPayload() > 0 ? terms.peerMaxPayload() : context.options().maxPayload(); if (message.content().length() - Math.min(message.headersLength(), terms.peerExtraHeaders()) <= most) {
             return false;
         }
         if (!reportedLarge) {
             reportedLarge = true;
-            LOG.warn("{} - messages above the hub's max_payload of {} bytes are not sent", label(), most);
+            LOG.warn("{} - messages above the link's max_payload of {} bytes are not sent, first on \"{}\"", label(), most, message.subject());
         }
         return true;
     }

@@ -9,6 +9,7 @@ import io.penstock.broker.context.NodeState;
 import io.penstock.broker.leaf.LeafJson;
 import io.penstock.broker.leaf.LeafOptions;
 import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.route.RouteParser;
 import io.vertx.core.internal.VertxInternal;
 import java.util.List;
 import java.util.function.Supplier;
@@ -45,6 +46,7 @@ public record LeafContext(
                 .put("version", server.version())
                 .put("domain", server.domain())
                 .put("headers", options().headers())
+                .put("max_extra_headers", RouteParser.MAX_EXTRA_HEADER_BYTES)
                 .put("jetstream", options().jetStream());
     }
 }

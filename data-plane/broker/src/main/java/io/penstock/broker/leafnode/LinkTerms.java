@@ -15,6 +15,7 @@ import java.util.Objects;
  * @param spoke whether this side is the spoke
  * @param accepted whether the other side dialled and logged in, so that its permissions are enforced here
  * @param peerMaxPayload the largest message that the other side takes, or 0 when it has not said
+ * @param peerExtraHeaders the header bytes that it takes beyond that
  */
 record LinkTerms(
         LocalAccount account,
@@ -23,7 +24,8 @@ record LinkTerms(
         boolean spoke,
         boolean isolated,
         boolean accepted,
-        int peerMaxPayload) {
+        int peerMaxPayload,
+        int peerExtraHeaders) {
 
     /** The rules of a link with these permissions and deny lists, and with what JetStream needs. */
     static LinkRules rules(

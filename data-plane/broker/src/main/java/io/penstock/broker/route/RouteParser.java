@@ -26,6 +26,9 @@ import java.util.Arrays;
  * and lines have no cluster, account or shown subject.
  */
 public final class RouteParser implements ParsedMessage {
+    /** Header bytes by which a message may exceed the payload limit, since servers add headers to stored messages. */
+    public static final int MAX_EXTRA_HEADER_BYTES = 8 * 1024;
+
     private static final int KEPT_BYTES = 64 * 1024;
     private static final int MAX_SIZE_DIGITS = 9;
     private static final int MAX_CONTENT = 256 * 1024 * 1024;
@@ -359,7 +362,7 @@ public final class RouteParser implements ParsedMessage {
             failArguments();
             return 0;
         }
-        if (totalLength > maxContent) {
+        if (totalLength - Math.min(headerLength, MAX_EXTRA_HEADER_BYTES) > maxContent) {
             fail(leafLink ? ParseFailure.PAYLOAD_TOO_LARGE : ParseFailure.MALFORMED_ARGUMENTS, 0);
             return 0;
         }

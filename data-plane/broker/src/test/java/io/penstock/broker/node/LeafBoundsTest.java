@@ -181,6 +181,7 @@ class LeafBoundsTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             LMSG x 100001 | 0      | Maximum Payload Violation
+            HMSG x 9000 108193 | 0 | Maximum Payload Violation
             LMSG x @ 0    | 9000   | maximum control line exceeded
             LS+ @         | 5000   | maximum control line exceeded
             INFO @        | 70000  | maximum control line exceeded
