@@ -135,7 +135,7 @@ final class LeafSession implements RouteSink {
             return false;
         }
         if (terms.accepted()) {
-            replaceOlder(terms);
+            replaceOlder(terms, login.identity());
         }
         if (account.admit(link)) {
             return true;
@@ -149,10 +149,17 @@ final class LeafSession implements RouteSink {
     }
 
     /** A server that dials again has given up its former link, which must not keep its place under the limit. */
-    private static void replaceOlder(LinkTerms terms) {
+    private static void replaceOlder(LinkTerms terms, Identity user) {
         for (Connection other : terms.account().leafLinks()) {
             LinkTerms older = ((LeafConnection) other).terms();
-            if (older != null && older.accepted() && terms.peer().replaces(older.peer())) {
+            if (older == null || !older.accepted() || !terms.peer().replaces(older.peer())) {
+                continue;
+            }
+            // An auth callout may name another user at each login.
+            boolean sameCaller = user.grant() != null
+                    && other.identity().grant() != null
+                    && terms.peer().id().equals(older.peer().id());
+            if (sameCaller || user.user().equals(other.identity().user())) {
                 terms.account().release((LeafConnection) other);
                 other.close(ClosedReason.DUPLICATE_REMOTE_LEAF_NODE, LeafErrors.DUPLICATE);
             }

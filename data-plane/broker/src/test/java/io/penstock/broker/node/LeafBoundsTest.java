@@ -352,4 +352,16 @@ class LeafBoundsTest {
         assertThat(leaf.untilClosed()).contains("Stale Connection");
         assertThat(hub.node(0).leaves().totals().stale()).isOne();
     }
+
+    @Test
+    void aSiteOfTheSameNameWithAnotherUserReplacesNoLink() throws Exception {
+        hub.users.add("second", "A", Permissions.ALL, UserLimits.UNLIMITED);
+        RawClient first = hub.leaf(0, "a", "edge", "E", "x");
+        RawClient second = hub.leaf(0, "second", "edge", "E", "x");
+
+        hub.client(0, "a").send("PUB x 0\r\n\r\nPUB end 0\r\n\r\n");
+
+        assertThat(messages(first)).containsExactly("LMSG x 0");
+        assertThat(messages(second)).containsExactly("LMSG x 0");
+    }
 }
