@@ -289,7 +289,7 @@ public final class ClientConnection extends AccountConnection implements ClientE
 
     @Override
     public void sendLameDuck() {
-        onLoop(() -> session.sendInfo(true));
+        onLoop(() -> session.updateInfo(true));
     }
 
     @Override

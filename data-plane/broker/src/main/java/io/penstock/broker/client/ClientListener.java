@@ -48,12 +48,7 @@ public final class ClientListener {
             connection.session.start();
         } else {
             ClientSession session = connection.session;
-            TlsStart.begin(
-                    connection,
-                    tls,
-                    context.options().allowNonTls(),
-                    () -> session.sendInfo(false),
-                    session::awaitConnect);
+            TlsStart.begin(connection, tls, context.options().allowNonTls(), session::greet, session::awaitConnect);
         }
     }
 }

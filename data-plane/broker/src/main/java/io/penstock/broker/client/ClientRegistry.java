@@ -53,7 +53,7 @@ public final class ClientRegistry {
         int most = node.options().maxConnections();
         if (most >= 0 && connections.size() >= most) {
             if (connection.type() == ConnectionType.WEBSOCKET) {
-                connection.session.sendInfo(false);
+                connection.session.greet();
             }
             connection.close(ClosedReason.MAX_CONNECTIONS_EXCEEDED, ErrorText.CONNECTIONS);
             return false;
@@ -147,7 +147,7 @@ public final class ClientRegistry {
     private void announce() {
         announcing.set(false);
         boolean lameDuck = node.isLameDuck();
-        connections.values().forEach(one -> one.onLoop(() -> one.session.urlsChanged(lameDuck)));
+        connections.values().forEach(one -> one.onLoop(() -> one.session.updateInfo(lameDuck)));
     }
 
     public ClientCounters counters() {

@@ -89,7 +89,7 @@ public final class ClientSession implements ProtocolSink {
 
     /** Sends INFO and begins to wait for CONNECT. */
     public void start() {
-        sendInfo(false);
+        greet();
         awaitConnect();
     }
 
@@ -110,19 +110,20 @@ public final class ClientSession implements ProtocolSink {
                 TimeUnit.MILLISECONDS);
     }
 
-    void sendInfo(boolean lameDuck) {
-        if (stage == Stage.CONNECTED && request.protocol() < 1) {
-            return;
-        }
-        connection.send(context.serverInfo()
-                .line(connection, maxPayload, lameDuck || context.node().isLameDuck(), null));
+    void greet() {
+        sendInfo(false);
     }
 
-    /** Where else it can connect has changed. */
-    public void urlsChanged(boolean lameDuck) {
-        if (stage == Stage.CONNECTED && !connection.isClosed()) {
+    /** Clients expect PONG first. The INFO behind that PONG has every change up to then. */
+    public void updateInfo(boolean lameDuck) {
+        if (connectInfoSent && request.protocol() >= 1 && !connection.isClosed()) {
             sendInfo(lameDuck);
         }
+    }
+
+    private void sendInfo(boolean lameDuck) {
+        connection.send(context.serverInfo()
+                .line(connection, maxPayload, lameDuck || context.node().isLameDuck(), null));
     }
 
     // Operations.
@@ -379,7 +380,7 @@ public final class ClientSession implements ProtocolSink {
         boolean changed = payload != maxPayload;
         maxPayload = (int) payload;
         if (changed && announce) {
-            sendInfo(false);
+            updateInfo(false);
         }
     }
 

@@ -219,4 +219,20 @@ class LimitsTest {
             assertThat(two.untilClosed()).contains("\"ldm\":true");
         }
     }
+
+    @Test
+    void sendsNoUpdateBeforeTheFirstPong() throws Exception {
+        try (TestingServer server = TestingServer.start();
+                RawClient client = server.connect("\"protocol\":1")) {
+            client.send("SUB x 1\r\nPUB x 0\r\n\r\n");
+            client.until("MSG x 1 0\r\n\r\n");
+
+            server.broker.reload(
+                    server.broker.options().toBuilder().maxPayload(100).build());
+            client.publish("x", "");
+
+            assertThat(client.until("MSG x 1 0\r\n\r\n") + client.exchange("")).isEmpty();
+            client.until("\"max_payload\":100");
+        }
+    }
 }
