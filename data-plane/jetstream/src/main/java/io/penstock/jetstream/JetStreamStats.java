@@ -27,13 +27,17 @@ public record JetStreamStats(
     /** Nothing is known. */
     static final JetStreamStats NONE = new JetStreamStats(0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, List.of());
 
-    /** One account. */
+    /**
+     * One account.
+     *
+     * @param maxMemory its limit: -1 for none, 0 when it has tiers; likewise {@code maxStorage}
+     */
     public record AccountStats(
             String name,
             long memory,
             long storage,
-            long reservedMemory,
-            long reservedStorage,
+            long maxMemory,
+            long maxStorage,
             long apiTotal,
             long apiErrors,
             boolean enabled,

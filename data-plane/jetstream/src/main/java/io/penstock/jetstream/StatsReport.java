@@ -1,5 +1,6 @@
 package io.penstock.jetstream;
 
+import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.Accounts;
 import io.penstock.jetstream.account.Resources;
@@ -177,12 +178,14 @@ final class StatsReport {
         for (Account account : node.all()) {
             Resources.Usage used = account.usage();
             total = total.plus(used);
+            JetStreamLimits limits = account.access().limits();
+            boolean untiered = limits != null && limits.tiers().isEmpty();
             accounts.add(new JetStreamStats.AccountStats(
                     account.name(),
                     used.memory(),
                     used.storage(),
-                    used.reservedMemory(),
-                    used.reservedStorage(),
+                    untiered ? limits.memoryBytes() : 0,
+                    untiered ? limits.storageBytes() : 0,
                     account.apiTotal(),
                     account.apiErrors(),
                     account.access().client() != null,

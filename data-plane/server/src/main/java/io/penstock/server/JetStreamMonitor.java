@@ -7,8 +7,10 @@ import io.penstock.broker.ServerIdentity;
 import io.penstock.jetstream.JetStream;
 import io.penstock.jetstream.JetStreamStats;
 import io.penstock.jetstream.StorageFigures;
+import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.cluster.ClusterReports;
 import io.penstock.jetstream.cluster.balance.BalancerStatus;
+import io.penstock.jetstream.cluster.hosting.GroupUsage;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.protocol.jetstream.ClusterInfo;
 import io.penstock.protocol.jetstream.ConsumerInfo;
@@ -17,6 +19,7 @@ import io.penstock.server.config.JetStreamSettings;
 import io.penstock.server.json.Nodes;
 import io.penstock.server.metrics.LatencyHistograms;
 import io.penstock.server.monitor.JetStreamSource;
+import java.math.BigInteger;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -69,13 +72,14 @@ final class JetStreamMonitor implements JetStreamSource {
     }
 
     @Override
-    public ObjectNode raft(String group) {
+    public ObjectNode raft(String account, String group) {
         ObjectNode page = Nodes.object();
         if (cluster != null) {
-            String account = cluster.systemAccount();
-            ObjectNode groups = cluster.ask(reports -> reports.raft(account, group), Nodes.object());
+            String system = cluster.systemAccount();
+            String shown = account.isEmpty() ? system : account;
+            ObjectNode groups = cluster.ask(reports -> reports.raft(system, shown, group), Nodes.object());
             if (!groups.isEmpty()) {
-                page.set(account, groups);
+                page.set(shown, groups);
             }
         }
         return page;
@@ -212,26 +216,30 @@ final class JetStreamMonitor implements JetStreamSource {
         List<JetStreamStats.AccountStats> accounts = enabled(stats);
         if (wanted.accounts()) {
             ArrayNode details = Nodes.array();
+            GroupUsage usage = cluster == null ? null : cluster.ask(ClusterReports::usage, null);
             accounts.stream()
                     .filter(account ->
                             wanted.account().isEmpty() || wanted.account().equals(account.name()))
                     .skip(wanted.offset())
                     .limit(wanted.limit())
-                    .forEach(account -> details.add(account(account, wanted)));
+                    .forEach(account -> details.add(account(account, usage, wanted)));
             Nodes.nodeIfAny(page, "account_details", details);
         }
         page.put("total", accounts.size());
         return page;
     }
 
-    private ObjectNode account(JetStreamStats.AccountStats account, Wanted wanted) {
+    /** @param usage null on a node alone */
+    private ObjectNode account(JetStreamStats.AccountStats account, GroupUsage usage, Wanted wanted) {
+        Resources.Usage total = usage == null ? null : GroupUsage.weigh(usage.of(account.name()), 0);
         ObjectNode node = Nodes.object();
         node.put("name", account.name());
         node.put("id", account.name());
-        node.put("memory", account.memory());
-        node.put("storage", account.storage());
-        node.put("reserved_memory", account.reservedMemory());
-        node.put("reserved_storage", account.reservedStorage());
+        node.put("memory", total == null ? account.memory() : total.memory());
+        node.put("storage", total == null ? account.storage() : total.storage());
+        // nats-server shows the limits under these names, unsigned.
+        node.put("reserved_memory", new BigInteger(Long.toUnsignedString(account.maxMemory())));
+        node.put("reserved_storage", new BigInteger(Long.toUnsignedString(account.maxStorage())));
         node.put("accounts", 0);
         node.put("ha_assets", 0);
         node.putObject("api").put("level", 0).put("total", account.apiTotal()).put("errors", account.apiErrors());
@@ -265,6 +273,8 @@ final class JetStreamMonitor implements JetStreamSource {
             node.set("config", asStored(info.get("config")));
         }
         node.set("state", info.get("state"));
+        Nodes.nodeIfAny(node, "mirror", info.get("mirror"));
+        Nodes.nodeIfAny(node, "sources", info.get("sources"));
         if (wanted.consumers()) {
             ArrayNode consumers = Nodes.array();
             for (ConsumerInfo consumer : stream.consumers()) {

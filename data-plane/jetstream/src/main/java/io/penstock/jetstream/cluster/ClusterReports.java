@@ -10,6 +10,7 @@ import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.balance.BalancerRounds;
 import io.penstock.jetstream.cluster.balance.BalancerStatus;
 import io.penstock.jetstream.cluster.hosting.ContentsMeter;
+import io.penstock.jetstream.cluster.hosting.GroupUsage;
 import io.penstock.jetstream.cluster.hosting.LocalGroups;
 import io.penstock.jetstream.cluster.hosting.NodeContents;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
@@ -34,6 +35,7 @@ public final class ClusterReports {
     private final MetaMachine machine;
     private final LocalGroups groups;
     private final ContentsMeter meter;
+    private final GroupUsage usage;
     private final PlacementCandidates nodes;
     private final ClusterSettings settings;
     private final MembershipStatus membership;
@@ -44,6 +46,7 @@ public final class ClusterReports {
             MetaMachine machine,
             LocalGroups groups,
             ContentsMeter meter,
+            GroupUsage usage,
             PlacementCandidates nodes,
             ClusterSettings settings,
             MembershipStatus membership,
@@ -52,6 +55,7 @@ public final class ClusterReports {
         this.machine = machine;
         this.groups = groups;
         this.meter = meter;
+        this.usage = usage;
         this.nodes = nodes;
         this.settings = settings;
         this.membership = membership;
@@ -179,6 +183,11 @@ public final class ClusterReports {
                 totals.haAssets());
     }
 
+    /** What accounts use in the whole cluster. Any thread may read it. */
+    public GroupUsage usage() {
+        return usage;
+    }
+
     /** A checksum of the metadata: equal on nodes that have applied the same entries. Costs all streams. */
     public long digest() {
         CRC32C crc = new CRC32C();
@@ -222,8 +231,9 @@ public final class ClusterReports {
      * The groups of this node, as {@code /raftz} shows them.
      *
      * @param wanted only this one, empty for all
+     * @param account only groups with its streams; all for the system account
      */
-    public ObjectNode raft(String systemAccount, String wanted) {
+    public ObjectNode raft(String systemAccount, String account, String wanted) {
         TreeMap<String, RaftGroup> all = new TreeMap<>();
         if (machine.log() != null) {
             all.put(MetaMachine.GROUP, machine.log());
@@ -231,7 +241,9 @@ public final class ClusterReports {
         groups.all().forEach(group -> all.put(group.name(), group.log()));
         ObjectNode node = JetStreamJson.object();
         all.forEach((name, log) -> {
-            if (wanted.isEmpty() || wanted.equals(name)) {
+            if ((wanted.isEmpty() || wanted.equals(name))
+                    && (account.equals(systemAccount)
+                            || machine.state().groupStreams(name).hasAccount(account))) {
                 node.set(name, raft(name, log, systemAccount));
             }
         });

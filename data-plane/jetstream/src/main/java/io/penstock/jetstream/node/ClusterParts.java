@@ -67,6 +67,6 @@ record ClusterParts(
                 balancer,
                 new AssignmentFeed(hosts, machine, rpc, membership, haAssets, settings.cluster()),
                 new MetadataMemory(hosts, machine),
-                new ClusterReports(machine, groups, meter, nodes, settings, membership, readiness, balancer));
+                new ClusterReports(machine, groups, meter, usage, nodes, settings, membership, readiness, balancer));
     }
 }

@@ -146,7 +146,9 @@ public final class StreamLeader implements StreamEvents {
     }
 
     private void announce(String consumer) {
-        if (group.replicated() && group.log() instanceof RaftGroup log) {
+        if (!machine.consumer(consumer).config().direct()
+                && group.replicated()
+                && group.log() instanceof RaftGroup log) {
             account.advisories().leaderElected(name(), consumer, log.replicas());
         }
     }

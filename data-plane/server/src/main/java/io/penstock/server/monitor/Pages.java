@@ -45,8 +45,8 @@ public final class Pages {
 
     private static ObjectNode raft(JetStreamSource jetStream, Query query) throws PageException {
         String account = query.text("acc", "account");
-        ObjectNode page = jetStream == null ? null : jetStream.raft(query.text("group", "group"));
-        if (page == null || page.isEmpty() || !(account.isEmpty() || page.has(account))) {
+        ObjectNode page = jetStream == null ? null : jetStream.raft(account, query.text("group", "group"));
+        if (page == null || page.isEmpty()) {
             throw new PageException(404, "No Raft nodes returned. Check supplied filters.");
         }
         return page;

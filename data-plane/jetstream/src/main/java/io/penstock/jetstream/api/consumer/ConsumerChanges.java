@@ -266,7 +266,9 @@ public final class ConsumerChanges {
         ConsumerInfos.ofOne(call, CREATED, stream, id, info -> {
             byte[] headers = ConsumerRules.counts(config) ? Headers.NONE : SourcingConsumers.identity(stream);
             Responder.ok(call, CREATED, headers, info);
-            stream.account().advisories().consumer("CREATED", stream.name(), id, action);
+            if (!config.direct() || !stream.group().clustered()) {
+                stream.account().advisories().consumer("CREATED", stream.name(), id, action);
+            }
             AuditEvents.consumer(call, action, stream.name(), config);
         });
     }

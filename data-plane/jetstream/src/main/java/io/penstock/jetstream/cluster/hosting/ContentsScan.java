@@ -64,7 +64,7 @@ final class ContentsScan {
         long bytes = stream.store().state().bytes();
         boolean memory = stream.config().storage() == StorageType.MEMORY;
         return new NodeStatus.Usage(
-                memory ? bytes : 0, memory ? 0 : bytes, stream.consumers().size());
+                memory ? bytes : 0, memory ? 0 : bytes, stream.consumerTable().listed());
     }
 
     /** Owned by the group's loop. */
@@ -107,7 +107,7 @@ final class ContentsScan {
                     stream.isVolatile() ? bytes : NodeContents.Bytes.NONE,
                     stream.isVolatile() ? NodeContents.Bytes.NONE : bytes,
                     1,
-                    stream.consumers().size(),
+                    stream.consumerTable().listed(),
                     state.messages(),
                     group.replicated() ? 1 + stream.replicatedConsumers() : 0));
             if (group.leaders().led(stream.id()) != null) {
