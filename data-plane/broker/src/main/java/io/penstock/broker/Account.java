@@ -80,6 +80,9 @@ public interface Account {
     /** What this node has sent to other regions and received from them, which {@link #traffic} leaves out. */
     TrafficStats gatewayTraffic();
 
+    /** The same for the other nodes of the cluster. */
+    TrafficStats routeTraffic();
+
     /** Leaf node connections to other nodes. */
     int remoteLeafNodeCount();
 

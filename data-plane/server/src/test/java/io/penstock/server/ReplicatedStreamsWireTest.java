@@ -1,7 +1,5 @@
 package io.penstock.server;
 
-import java.util.HashMap;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -19,7 +17,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -164,32 +164,80 @@ class ReplicatedStreamsWireTest {
         });
     }
 
-    @Test void everyNodeShowsAnAccountsUsageCopiesAndGroups() {
-create("USED");
-nodes.succeed(0, "stream", "add", "USEDM", "--mirror=USED", "--replicas=3", "--defaults");
-nodes.succeed(0, "stream", "add", "USEDS", "--source=USED", "--replicas=3", "--defaults");
-nodes.awaitAcknowledged("a message", 0, "USED.1", "hello");
-nodes.awaitMessages(0, "USEDM", 1);
+    @Test
+    void everyNodeShowsAnAccountsUsageCopiesAndGroups() {
+        create("USED");
+        nodes.succeed(0, "stream", "add", "USEDM", "--mirror=USED", "--replicas=3", "--defaults");
+        nodes.succeed(0, "stream", "add", "USEDS", "--source=USED", "--replicas=3", "--defaults");
+        nodes.awaitAcknowledged("a message", 0, "USED.1", "hello");
+        nodes.awaitMessages(0, "USEDM", 1);
 
-Awaitility.await("the pages").atMost(TestingNodes.PATIENCE).ignoreExceptions().untilAsserted(() -> {
-JsonNode info;
-try (TestingNode.Client client = nodes.node(0).connect(USER)) { info = JSON.readTree(client.request("$JS.API.INFO", "")); }
-String group = nodes.info(0, "USED").at("/cluster/raft_group").asText();
-Map<String, JsonNode> led = new HashMap<>();
-for (int i = 0; i < 3; i++) {
-JsonNode account = nodes.node(i).json("jsz?acc=A&consumers=1&stream-leader-only=1").at("/account_details/0");
-assertThat(account.path("storage").asLong()).isPositive().isEqualTo(info.path("storage").asLong());
-assertThat(account.path("reserved_storage").asText()).isEqualTo("18446744073709551615");
-account.path("stream_detail").forEach(stream -> led.put(stream.path("name").asText(), stream));
-assertThat(nodes.node(i).json("raftz?acc=A").path("A").fieldNames()).toIterable().contains(group).doesNotContain("_meta_");
-}
-assertThat(led.get("USEDM").at("/mirror/name").asText()).isEqualTo("USED");
-assertThat(led.get("USEDS").at("/sources/0/lag").asText()).isEqualTo("0");
-assertThat(info.path("consumers").asInt()).isEqualTo(led.values().stream().mapToInt(stream -> stream.path("consumer_detail").size()).sum());
-});
-nodes.succeed(0, "stream", "rm", "USEDM", "-f"); nodes.succeed(0, "stream", "rm", "USEDS", "-f"); }
+        Awaitility.await("the pages")
+                .atMost(TestingNodes.PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(() -> {
+                    JsonNode info;
+                    try (TestingNode.Client client = nodes.node(0).connect(USER)) {
+                        info = JSON.readTree(client.request("$JS.API.INFO", ""));
+                    }
+                    String group =
+                            nodes.info(0, "USED").at("/cluster/raft_group").asText();
+                    Map<String, JsonNode> led = new HashMap<>();
+                    for (int i = 0; i < 3; i++) {
+                        JsonNode account = nodes.node(i)
+                                .json("jsz?acc=A&consumers=1&stream-leader-only=1")
+                                .at("/account_details/0");
+                        assertThat(account.path("storage").asLong())
+                                .isPositive()
+                                .isEqualTo(info.path("storage").asLong());
+                        assertThat(account.path("reserved_storage").asText()).isEqualTo("18446744073709551615");
+                        account.path("stream_detail")
+                                .forEach(stream -> led.put(stream.path("name").asText(), stream));
+                        assertThat(nodes.node(i).json("raftz?acc=A").path("A").fieldNames())
+                                .toIterable()
+                                .contains(group)
+                                .doesNotContain("_meta_");
+                    }
+                    assertThat(led.get("USEDM").at("/mirror/name").asText()).isEqualTo("USED");
+                    assertThat(led.get("USEDS").at("/sources/0/lag").asText()).isEqualTo("0");
+                    assertThat(info.path("consumers").asInt())
+                            .isEqualTo(led.values().stream()
+                                    .mapToInt(stream ->
+                                            stream.path("consumer_detail").size())
+                                    .sum());
+                });
+        nodes.succeed(0, "stream", "rm", "USEDM", "-f");
+        nodes.succeed(0, "stream", "rm", "USEDS", "-f");
+    }
 
-@Test
+    @Test
+    void countsAnAccountsTrafficOverRoutes() throws IOException {
+        try (TestingNode.Client subscriber = nodes.node(0).connect(USER);
+                TestingNode.Client publisher = nodes.node(1).connect(USER)) {
+            subscriber.send("SUB routed 77\r\n");
+            Awaitility.await("the counts").atMost(TestingNodes.PATIENCE).untilAsserted(() -> {
+                publisher.send("PUB routed 5\r\nhello\r\n");
+                for (JsonNode counted :
+                        List.of(trafficOfA(0).path("received"), trafficOfA(1).path("sent"))) {
+                    assertThat(counted.at("/routes/bytes").asLong())
+                            .isPositive()
+                            .isLessThanOrEqualTo(counted.path("bytes").asLong());
+                }
+            });
+        }
+    }
+
+    private static JsonNode trafficOfA(int node) throws Exception {
+        return nodes.node(node)
+                .json("accstatz?unused=1")
+                .path("account_statz")
+                .valueStream()
+                .filter(account -> account.path("acc").asText().equals("A"))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
     void healthzFindsAStreamOnItsLeaderAndItsFollowers() {
         create("HEALTH");
         Awaitility.await("all three have it").atMost(TestingNodes.PATIENCE).untilAsserted(() -> {

@@ -379,6 +379,16 @@ public final class LocalAccount implements RoutingAccount {
     }
 
     @Override
+    public TrafficStats routeTraffic() {
+        TrafficStats sum = TrafficStats.NONE;
+        for (AccountLane lane : graph.laneStates()) {
+            sum = sum.plus(new TrafficStats(
+                    lane.routeInMessages, lane.routeInBytes, lane.routeOutMessages, lane.routeOutBytes, 0));
+        }
+        return sum;
+    }
+
+    @Override
     public TrafficStats traffic() {
         TrafficStats sum = new TrafficStats(0, 0, 0, 0, slowConsumers.sum());
         for (AccountLane lane : graph.laneStates()) {

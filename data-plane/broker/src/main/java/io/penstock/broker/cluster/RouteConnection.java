@@ -14,6 +14,7 @@ import io.penstock.broker.route.RouteInfo;
 import io.penstock.broker.route.RouteSlots;
 import io.penstock.broker.route.RouteSnapshot;
 import io.penstock.broker.route.RouteSnapshot.RouteInterest;
+import io.penstock.broker.routing.AccountLane;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.Interest;
 import io.penstock.broker.routing.Origin;
@@ -267,6 +268,9 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
         }
         boolean tagged = (message.isFromRegion() || !message.leafCluster().isEmpty()) && knowsLeaves();
         RouteEncoder.write(from.outbox(this), message, !dedicated, tagged, place);
+        AccountLane counters = message.account().graph().lane(from);
+        counters.routeOutMessages++;
+        counters.routeOutBytes += message.content().length();
         RouteTrace tracing = trace;
         if (tracing != null) {
             tracing.routed(message, !dedicated, place);

@@ -4,6 +4,7 @@ import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.context.NodeState;
 import io.penstock.broker.route.RouteParser;
+import io.penstock.broker.routing.AccountLane;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.QueueNames;
@@ -53,6 +54,10 @@ public final class MessageReader {
             envelope.open(origin, account);
             if (gateway) {
                 envelope.setFromRegion();
+            } else {
+                AccountLane counters = account.graph().lane(router.lane());
+                counters.routeInMessages++;
+                counters.routeInBytes += message.contentLength();
             }
             boolean traced = message.queueCount() > 0
                     && QueueNames.isTraceMark(bytes, message.queueOffset(0), message.queueLength(0));

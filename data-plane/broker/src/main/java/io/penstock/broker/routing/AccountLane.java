@@ -25,6 +25,13 @@ public final class AccountLane {
     public long gatewayOutMessages;
     public long gatewayOutBytes;
 
+    /** The same of routes. */
+    public long routeInMessages;
+
+    public long routeInBytes;
+    public long routeOutMessages;
+    public long routeOutBytes;
+
     long lookups;
     long misses;
     long fanoutMax;

@@ -20,12 +20,17 @@ public final class Router {
     private final QueueRelay relay;
     private final LeafRouter leaves;
     private final Envelope[] envelopes = new Envelope[MAX_DEPTH];
-    private int depth; private int withheld;
+    private int depth;
+    private int withheld;
 
     Router(Lane lane, String serverName) {
         this.lane = lane;
         this.relay = new QueueRelay(lane, serverName);
         this.leaves = new LeafRouter(lane);
+    }
+
+    public Lane lane() {
+        return lane;
     }
 
     /** An envelope for one more message, or null when messages cause messages too deeply. */
@@ -49,11 +54,15 @@ public final class Router {
     }
 
     /** A running count of the deliveries that were kept from a receiver. */
-public int withheld() { return withheld; }
+    public int withheld() {
+        return withheld;
+    }
 
-void countWithheld() { withheld++; }
+    void countWithheld() {
+        withheld++;
+    }
 
-/** Routes a message and returns the number of receivers. */
+    /** Routes a message and returns the number of receivers. */
     public int route(Envelope message) {
         if (message.isBroken()) {
             LOG.warn(
@@ -219,7 +228,8 @@ void countWithheld() { withheld++; }
         Slice shown = message.shownSlice();
         if (shown.isEmpty()) {
             shown = hop.subject() == null ? message.subjectSlice() : hop.subject();
-        } else if (isShownDenied(receiver, sub, message)) { countWithheld();
+        } else if (isShownDenied(receiver, sub, message)) {
+            countWithheld();
             return 0;
         }
         if (!receiver.takesMore(lane, message.publisherSocket())) {

@@ -263,22 +263,27 @@ public final class AccountReports {
         node.put("num_subscriptions", account.subscriptionCount());
         TrafficStats leaves = account.leafTraffic();
         TrafficStats gateways = account.gatewayTraffic();
-        TrafficStats all = traffic.plus(leaves).plus(gateways);
-        node.set("sent", perLink(all, leaves, gateways, one -> Json.counters(one.outMessages(), one.outBytes())));
-        node.set("received", perLink(all, leaves, gateways, one -> Json.counters(one.inMessages(), one.inBytes())));
+        TrafficStats routes = account.routeTraffic();
+        TrafficStats all = traffic.plus(routes).plus(leaves).plus(gateways);
+        node.set(
+                "sent",
+                perLink(all, routes, leaves, gateways, one -> Json.counters(one.outMessages(), one.outBytes())));
+        node.set(
+                "received",
+                perLink(all, routes, leaves, gateways, one -> Json.counters(one.inMessages(), one.inBytes())));
         node.put("slow_consumers", traffic.slowConsumers());
         return node;
     }
 
-    // The traffic of routes is not counted by account.
     private static ObjectNode perLink(
             TrafficStats all,
+            TrafficStats routes,
             TrafficStats leaves,
             TrafficStats gateways,
             Function<TrafficStats, ObjectNode> direction) {
         ObjectNode node = direction.apply(all);
         node.set("gateways", direction.apply(gateways));
-        node.set("routes", Json.counters(0, 0));
+        node.set("routes", direction.apply(routes));
         node.set("leafs", direction.apply(leaves));
         return node;
     }
