@@ -32,6 +32,13 @@ public interface AccountRegistry {
     /** Makes another account the system account; before the broker listens. */
     void setSystem(String name);
 
+    /** Removes {@value #SYSTEM} if another account has become the system account. */
+    default void removeUnusedDefaultSystem() {
+        if (!system().name().equals(SYSTEM)) {
+            remove(SYSTEM);
+        }
+    }
+
     /** Tells {@code listener} of all accounts with JetStream: those there are at once, then each change. */
     void addListener(AccountListener listener);
 

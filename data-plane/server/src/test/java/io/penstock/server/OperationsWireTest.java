@@ -102,6 +102,11 @@ class OperationsWireTest {
                             .asText())
                     .startsWith("Profile \"nope\" not found");
 
+            assertThat(system.request("$SYS.REQ.SERVER.PING.EXPVARZ", ""))
+                    .containsAnyOf("memstats", "/debug/vars are not available");
+            assertThat(ask(system, "ACCOUNTZ", "{}").path("accounts").toString())
+                    .contains("SYS")
+                    .doesNotContain("$SYS");
             JsonNode own = ask(system, "ACCOUNTZ", "{\"account\":\"SYS\"}").path("account_detail");
             assertThat(own.path("exports").findValuesAsText("subject"))
                     .containsExactlyInAnyOrder(

@@ -1,6 +1,7 @@
 package io.penstock.broker.auth;
 
 import io.penstock.broker.Account;
+import io.penstock.broker.AccountRegistry;
 import io.penstock.broker.AuthResult;
 import io.penstock.broker.Broker;
 import io.penstock.broker.ClosedReason;
@@ -39,6 +40,9 @@ final class ConfigAccess extends AccessControl {
         this.callout = callout(config, users);
         this.authenticator = new SwitchingAuthenticator(callout == null ? users : callout);
         broker.accounts().setSystem(ConfiguredAccounts.systemName(config));
+        if (!accounts.names().contains(AccountRegistry.SYSTEM)) {
+            broker.accounts().removeUnusedDefaultSystem();
+        }
         accounts.apply(broker.accounts(), sharing);
         String refusal = accounts.firstRefusal(sharing);
         if (refusal != null) {

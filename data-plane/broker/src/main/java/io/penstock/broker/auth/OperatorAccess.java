@@ -88,6 +88,7 @@ final class OperatorAccess extends AccessControl {
         boolean hasSystem = systemName != null;
         if (hasSystem) {
             broker.accounts().setSystem(systemName);
+            broker.accounts().removeUnusedDefaultSystem();
         }
         checkPreload(config, trust);
         if (hasSystem) {

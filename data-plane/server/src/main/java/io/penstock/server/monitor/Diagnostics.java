@@ -19,6 +19,9 @@ public final class Diagnostics {
     public void registerWith(SystemServices services) {
         register(services, "IPQUEUESZ", this::queues);
         register(services, "PROFILEZ", Diagnostics::profile);
+        register(services, "EXPVARZ", _ -> {
+            throw new PageException(501, "EXPVARZ and /debug/vars are not available in Penstock; use VARZ");
+        });
     }
 
     private static void register(SystemServices services, String name, Page page) {
