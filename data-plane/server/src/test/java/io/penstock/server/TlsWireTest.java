@@ -331,4 +331,23 @@ class TlsWireTest {
         assertThat(program.check(directory, tls(traditionalRsa.settings())).code())
                 .isZero();
     }
+
+    @Test
+    void logsARefusedCertificate() throws Exception {
+        Issued stranger = new TestingAuthority(directory.resolve("other")).issue(EC, "/CN=stranger");
+        String settings = server.settings() + ", " + authority.trusted() + ", verify: true";
+        try (TestingNode node = TestingProgram.OURS.start(directory, listeners(settings))) {
+            assertThat(admits(node, "nats", stranger)).isFalse();
+            assertThat(admits(node, "nats", null)).isFalse();
+            assertThat(admits(node, "websocket", null)).isFalse();
+
+            TestingSites.await(
+                    "three errors",
+                    () -> node.log()
+                                    .lines()
+                                    .filter(line -> line.contains("[ERR]") && line.contains(" - TLS handshake error: "))
+                                    .count()
+                            == 3);
+        }
+    }
 }

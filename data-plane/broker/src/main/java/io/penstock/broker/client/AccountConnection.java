@@ -30,6 +30,9 @@ public abstract class AccountConnection extends SocketConnection implements Boun
     /** Whether it is bound to its account and has not ended; on the loop. */
     public abstract boolean isConnected();
 
+    /** How the log names it. */
+    public abstract String label();
+
     /** Writes a debug line under the connection's label; {@code text} has one placeholder. */
     public abstract void log(String text, Object detail);
 

@@ -78,6 +78,7 @@ public final class ClientConnection extends AccountConnection implements ClientE
     }
 
     /** How the log names it. */
+    @Override
     public String label() {
         String claimed = forwardedFor;
         return claimed == null ? label : claimed + "/" + label;

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.penstock.broker.ClosedReason;
@@ -17,14 +18,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Brings TLS into one connection: at once, or when the first byte shows that the client begins a handshake. Stands before
  * the handler that reads the protocol and calls back when the way is free. On the loop.
  */
 public final class TlsStart extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(TlsStart.class);
     private static final int HANDSHAKE_RECORD = 0x16;
 
     private final AccountConnection connection;
@@ -160,17 +165,36 @@ public final class TlsStart extends ChannelInboundHandlerAdapter {
             if (done.isSuccess()) {
                 finished(pipeline().get(SslHandler.class).engine().getSession());
             } else {
-                connection.log("TLS handshake failed: {}", done.cause().toString());
+                logFailure(connection.label(), done.cause());
                 connection.close(ClosedReason.TLS_HANDSHAKE_FAILURE);
             }
         }
         context.fireUserEventTriggered(event);
     }
 
+    /** A peer that only closes its socket, as a health check does, is no error. */
+    public static void logFailure(String peer, Throwable cause) {
+        if (cause instanceof NotSslRecordException) {
+            // Its message may quote the input, which may hold a password.
+            LOG.error("{} - TLS handshake error: the first record is not TLS", peer);
+        } else if (cause instanceof SSLException) {
+            LOG.error(
+                    "{} - TLS handshake error: {}",
+                    peer,
+                    String.valueOf(cause.getMessage()).replaceAll("\\p{Cntrl}", "?"));
+        } else {
+            LOG.debug("{} - TLS handshake failed: {}", peer, cause.toString());
+        }
+    }
+
+    public static void logNotPinned(AccountConnection connection) {
+        LOG.error("{} - TLS handshake error: the certificate is not in pinned_certs", connection.label());
+    }
+
     private void finished(SSLSession session) {
         List<X509Certificate> chain = peerChain(session);
         if (!tls.isPinned(chain)) {
-            connection.log("the client's certificate is not pinned: {}", chain.size());
+            logNotPinned(connection);
             connection.close(ClosedReason.TLS_HANDSHAKE_FAILURE);
             return;
         }

@@ -175,8 +175,8 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
         return terms;
     }
 
-    /** How the log names it. */
-    String label() {
+    @Override
+    public String label() {
         return info().remoteHost() + ":" + info().remotePort() + " - lid:" + id();
     }
 
@@ -232,7 +232,11 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
     @Override
     public boolean deliver(Lane from, Envelope message, Slice subject, int place) {
         if ((shownFilter != null && !message.shownSlice().isEmpty() && shownFilter.denies(message.subject()))
-                || isTooLarge(message)) { message.withhold(); return false; } if (!takesMore(from, message.publisherSocket())) {
+                || isTooLarge(message)) {
+            message.withhold();
+            return false;
+        }
+        if (!takesMore(from, message.publisherSocket())) {
             return false;
         }
         Outbox outbox = from.outbox(this);
@@ -243,12 +247,19 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
 
     /** The other side would close the link. A nats-server that dials does not tell its limit, so ours is assumed. */
     private boolean isTooLarge(Envelope message) {
-        int most = terms.peerMaxPayload() > 0 ? terms.peerMaxPayload() : context.options().maxPayload(); if (message.content().length() - Math.min(message.headersLength(), terms.peerExtraHeaders()) <= most) {
+        int most = terms.peerMaxPayload() > 0
+                ? terms.peerMaxPayload()
+                : context.options().maxPayload();
+        if (message.content().length() - Math.min(message.headersLength(), terms.peerExtraHeaders()) <= most) {
             return false;
         }
         if (!reportedLarge) {
             reportedLarge = true;
-            LOG.warn("{} - messages above the link's max_payload of {} bytes are not sent, first on \"{}\"", label(), most, message.subject());
+            LOG.warn(
+                    "{} - messages above the link's max_payload of {} bytes are not sent, first on \"{}\"",
+                    label(),
+                    most,
+                    message.subject());
         }
         return true;
     }

@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.NetUtil;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionInfo;
@@ -187,7 +188,7 @@ public final class WebSocketListener {
                         masked ? WebSocketPipeline.Masking.INBOUND : WebSocketPipeline.Masking.NONE,
                         compressed);
                 if (tls != null && !tls.isPinned(connection.info().peerCertificates())) {
-                    connection.log("the client's certificate is not pinned: {}", "pinned_certs");
+                    TlsStart.logNotPinned(connection);
                     connection.close(ClosedReason.TLS_HANDSHAKE_FAILURE);
                 }
             };
@@ -240,6 +241,14 @@ public final class WebSocketListener {
 
         private static String cookie(Map<String, String> cookies, String name) {
             return name == null ? null : cookies.get(name);
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
+                TlsStart.logFailure(NetUtil.toSocketAddressString(peer), handshake.cause());
+            }
+            context.fireUserEventTriggered(event);
         }
 
         @Override
