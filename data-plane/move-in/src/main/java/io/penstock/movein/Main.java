@@ -4,6 +4,7 @@ import io.penstock.movein.link.Link;
 import io.penstock.movein.link.LinkSetup;
 import io.penstock.movein.link.LocalServer;
 import io.penstock.movein.move.CutOver;
+import io.penstock.movein.plan.NotKept;
 import io.penstock.movein.plan.Plan;
 import io.penstock.movein.plan.Side;
 import io.penstock.movein.plan.StreamMove;
@@ -167,9 +168,10 @@ public final class Main implements Callable<Integer> {
                     new Plan.Choice(names(only), names(skipped), replicas == null ? 0 : replicas, ignoreLimits));
             List<String> obstacles = new ArrayList<>(plan.obstacles());
             plan.moves().stream()
-                    .filter(move -> move.stage() == StreamMove.Stage.NEW)
+                    .filter(move -> move.awaitsCutOver() && !move.isWithoutWrites())
                     .forEach(move -> Survey.refusal(target, move).ifPresent(obstacles::add));
             report.plan(plan);
+            report.list("Not kept", NotKept.of(plan.moves(), old));
             boolean finished = !plan.moves().isEmpty() && plan.moves().stream().noneMatch(StreamMove::awaitsCutOver);
             LinkSetup setup = null;
             String originAccount = account != null ? account.strip() : old.account();

@@ -6,12 +6,14 @@ import io.penstock.movein.move.CutOver;
 import io.penstock.movein.move.Mirror;
 import io.penstock.movein.plan.Amounts;
 import io.penstock.movein.plan.Marks;
+import io.penstock.movein.plan.Republishes;
 import io.penstock.movein.plan.Side;
 import io.penstock.movein.plan.StreamMove;
 import io.penstock.movein.server.Endpoint;
 import io.penstock.movein.server.MoveException;
 import io.penstock.movein.server.Server;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +25,7 @@ final class Mover {
     private final CutOver.Setting setting;
     private final Report report;
     private final Map<String, Optional<Duration>> pauses = new LinkedHashMap<>();
+    private final Map<String, Mirror> mirrors = new HashMap<>();
 
     /** Held during a cut-over. Ctrl-C waits for it, so that no stream is left without writes. */
     private final ReentrantLock cutting = new ReentrantLock(true);
@@ -67,26 +70,27 @@ final class Mover {
                     + " of moved queues. Add deny_imports: [\"$JS.ACK.>\"] to its remote and restart the origin");
         }
         // Streams that an earlier run left half-way are finished first, whatever this run is to do.
-        List<StreamMove> begun =
-                moves.stream().filter(move -> Marks.isStopped(move.origin())).toList();
-        List<StreamMove> rest =
-                moves.stream().filter(move -> !Marks.isStopped(move.origin())).toList();
+        List<List<StreamMove>> groups = Republishes.groups(moves);
+        List<List<StreamMove>> begun = groups.stream().filter(Mover::isBegun).toList();
+        List<List<StreamMove>> later =
+                groups.stream().filter(group -> !isBegun(group)).toList();
+        List<StreamMove> rest = later.stream().flatMap(List::stream).toList();
         Thread hook = new Thread(this::awaitCutOver);
         Runtime.getRuntime().addShutdownHook(hook);
         try {
-            for (StreamMove move : begun) {
-                startMirror(move, origin, target);
-                cutOver(move);
+            for (List<StreamMove> group : begun) {
+                group.forEach(move -> startMirror(move, origin, target));
+                cutOver(group);
             }
             rest.forEach(move -> startMirror(move, origin, target));
             for (StreamMove move : rest) {
                 if (isMirrored(move)) {
-                    mirror(move).catchUp();
+                    mirrors.get(move.name()).catchUp();
                     report.say(move.name() + ": the mirror is current");
                 }
             }
             if (!mirrorOnly) {
-                rest.forEach(this::cutOver);
+                later.forEach(this::cutOver);
             }
         } finally {
             report.pauses(pauses);
@@ -104,28 +108,26 @@ final class Mover {
         return move.method() == StreamMove.Method.MIRROR && move.awaitsCutOver();
     }
 
-    private Mirror mirror(StreamMove move) {
-        return new Mirror(setting.origin(), setting.target(), move, report::say);
+    private static boolean isBegun(List<StreamMove> group) {
+        return group.stream().anyMatch(move -> Marks.isStopped(move.origin()));
     }
 
     private void startMirror(StreamMove move, Side origin, Side target) {
         if (isMirrored(move)) {
-            String api =
-                    move.target().at("/config/mirror/external/api").asText(Link.apiFor(move.origin(), origin, target));
-            setting.link().relay(api, move.name());
-            if (move.stage() == StreamMove.Stage.NEW) {
-                mirror(move).create(api);
-            }
+            String api = Link.apiFor(move, origin, target);
+            setting.link().relay(api, move.origin());
+            Mirror mirror = new Mirror(setting.origin(), setting.target(), move, api, report::say);
+            mirrors.put(move.name(), mirror);
+            mirror.start();
         }
     }
 
-    private void cutOver(StreamMove move) {
-        if (isMirrored(move) && !Marks.isStopped(move.origin())) {
-            mirror(move).catchUp();
-        }
+    private void cutOver(List<StreamMove> group) {
+        CutOver cutOver = new CutOver(setting, group, mirrors);
+        cutOver.prepare();
         cutting.lock();
         try {
-            pauses.put(move.name(), new CutOver(setting, move).run());
+            cutOver.run(pauses);
         } finally {
             cutting.unlock();
         }

@@ -52,11 +52,11 @@ final class Report {
     }
 
     private static String step(StreamMove move) {
+        if (move.awaitsCutOver() && move.method() == StreamMove.Method.BACKUP) {
+            return "back up and restore; writes pause while it is copied";
+        }
         return switch (move.stage()) {
-            case NEW ->
-                move.method() == StreamMove.Method.MIRROR
-                        ? "mirror, then cut over"
-                        : "back up and restore; writes pause while it is copied";
+            case NEW -> "mirror, then cut over";
             case MIRRORING -> "mirrored; cut over";
             case TAKEN_OVER -> "cut over; finish the consumers";
             case MOVED -> "moved";

@@ -16,7 +16,6 @@ import io.nats.client.Subscription;
 import io.nats.client.api.KeyValueConfiguration;
 import io.nats.client.api.ObjectStoreConfiguration;
 import io.penstock.movein.plan.StreamConfigs;
-import io.penstock.movein.server.Endpoint;
 import io.penstock.movein.server.Server;
 import io.penstock.testkit.Programs;
 import io.penstock.testkit.ServerProcess;
@@ -111,14 +110,7 @@ class MoveInWireTest {
     }
 
     private Server connect(String url) {
-        return keep(Server.connect(
-                "server",
-                new Endpoint(
-                        Endpoint.parseUrls(url),
-                        new Endpoint.Login(null, null, null, null, null),
-                        new Endpoint.Tls(null, null, null, false),
-                        null),
-                PATIENCE));
+        return keep(TestingAccount.connect(url));
     }
 
     private List<String> arguments(String... more) {
@@ -418,10 +410,37 @@ class MoveInWireTest {
         TestingPublisher orders =
                 keep(new TestingPublisher(connect(url("app", second.port())).nats(), "orders"));
         orders.awaitMore();
+        startReplicatedConsumerAtSixOfSeven();
         succeed("--replicas=1");
 
+        assertThat(bodies(fetch(target, "QUIET", "late", 2))).containsOnlyKeys(6L, 7L);
         Map<Long, String> acknowledged = orders.finish();
         assertThat(stored(target, "ORDERS")).isEqualTo(acknowledged);
+    }
+
+    /** A cluster reports the ack floor 0 while the first delivery is not acknowledged. */
+    private void startReplicatedConsumerAtSixOfSeven() {
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> create(origin, "QUIET", "'subjects':['quiet'],'num_replicas':2")
+                        .has("config"));
+        for (int i = 1; i <= 7; i++) {
+            PublishOptions id = PublishOptions.builder().messageId("q" + i).build();
+            await().pollDelay(Duration.ZERO)
+                    .atMost(PATIENCE)
+                    .ignoreExceptions()
+                    .until(() -> origin.nats()
+                                    .jetStream()
+                                    .publish("quiet", new byte[0], id)
+                                    .getSeqno()
+                            > 0);
+            if (i == 6) {
+                declare(origin, "QUIET", "late", ",'deliver_policy':'last'");
+                await().atMost(PATIENCE)
+                        .until(() -> !TestingAccount.fetch(origin, "QUIET", "late", 1)
+                                .isEmpty());
+            }
+        }
     }
 
     @Test
@@ -452,7 +471,7 @@ class MoveInWireTest {
         }
         target.api("STREAM.UPDATE.TAKEN", json("{'name':'TAKEN','subjects':['other']}"));
         assertThat(succeed("--dry-run", "--stream=WIDE", "--ignore-limits"))
-                .contains("mirror, then cut over", "No obstacles. Nothing was changed.");
+                .contains("mirror, then cut over", "Not kept:", "No obstacles. Nothing was changed.");
         target.api("STREAM.UPDATE.TAKEN", json("{'name':'TAKEN','subjects':['shop.eu']}"));
 
         assertThat(snapshot(origin)).isEqualTo(atOrigin);

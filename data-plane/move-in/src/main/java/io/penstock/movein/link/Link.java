@@ -1,9 +1,12 @@
 package io.penstock.movein.link;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nats.client.Dispatcher;
 import io.nats.client.NUID;
 import io.penstock.movein.plan.Side;
+import io.penstock.movein.plan.StreamConfigs;
+import io.penstock.movein.plan.StreamMove;
 import io.penstock.movein.server.Deadline;
 import io.penstock.movein.server.MoveException;
 import io.penstock.movein.server.Server;
@@ -85,9 +88,15 @@ public final class Link {
         return server.request(subject, null, new byte[0], PROBE) != null;
     }
 
-    /** The prefix under which a new mirror reaches its origin: the origin's domain, or else a {@link #relay}. */
-    public static String apiFor(JsonNode stream, Side origin, Side target) {
-        if (!origin.domain().isEmpty() && !origin.domain().equals(target.domain())) {
+    /** The prefix under which a mirror reaches its origin: the one it has, the origin's domain, or else a {@link #relay}. */
+    public static String apiFor(StreamMove move, Side origin, Side target) {
+        JsonNode stream = move.origin();
+        JsonNode present = move.target().at("/config/mirror/external/api");
+        boolean needsRelay = StreamConfigs.refusesMirrors(stream);
+        if (present.isTextual() && (!needsRelay || move.isWithoutWrites())) {
+            return present.asText();
+        }
+        if (!needsRelay && !origin.domain().isEmpty() && !origin.domain().equals(target.domain())) {
             return "$JS." + origin.domain() + ".API";
         }
         return RELAYED
@@ -96,18 +105,21 @@ public final class Link {
 
     /**
      * Passes a mirror's requests on to the origin's API, if the prefix is not that of a domain. This spares the origin the restart
-     * that setting a domain needs. Answers and messages go over the link, not through the command.
+     * that setting a domain needs, and fits the request to the stream's consumer limits.
+     * Answers and messages go over the link, not through the command.
      */
-    public void relay(String api, String stream) {
+    public void relay(String api, JsonNode stream) {
         if (api.startsWith(RELAYED)) {
-            atOrigin.subscribe(
-                    api + ".CONSUMER.CREATE." + stream,
-                    request -> origin.nats()
+            String create = ".CONSUMER.CREATE." + StreamConfigs.name(stream);
+            atOrigin.subscribe(api + create, request -> {
+                JsonNode body = Server.parse(request);
+                if (body.path("config") instanceof ObjectNode consumer) {
+                    StreamConfigs.fitReader(consumer, stream);
+                    origin.nats()
                             .publish(
-                                    "$JS.API.CONSUMER.CREATE." + stream,
-                                    request.getReplyTo(),
-                                    request.getHeaders(),
-                                    request.getData()));
+                                    "$JS.API" + create, request.getReplyTo(), request.getHeaders(), Server.bytes(body));
+                }
+            });
             origin.flush();
         }
     }

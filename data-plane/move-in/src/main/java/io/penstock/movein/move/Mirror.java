@@ -1,20 +1,17 @@
 package io.penstock.movein.move;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.movein.plan.Amounts;
+import io.penstock.movein.plan.ConsumerMove;
+import io.penstock.movein.plan.Marks;
 import io.penstock.movein.plan.StreamConfigs;
 import io.penstock.movein.plan.StreamMove;
 import io.penstock.movein.server.Deadline;
 import io.penstock.movein.server.MoveException;
-import io.penstock.movein.server.RefusedException;
 import io.penstock.movein.server.Server;
-import io.penstock.protocol.jetstream.GoTime;
-import io.penstock.protocol.jetstream.JsError;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** The target's mirror of one stream. */
 public final class Mirror {
@@ -24,36 +21,137 @@ public final class Mirror {
     private static final Duration REPORT = Duration.ofSeconds(2);
     private static final long LONGEST_POLL_MILLIS = 200;
 
+    /** How often the comparison may fail to get closer to the origin's last message. */
+    private static final int MAX_ROUNDS_BEHIND = 5;
+
+    /** How many messages it may then leave for the write pause. Slow answers alone do not fail a move. */
+    private static final long MAX_MESSAGES_BEHIND = 10_000;
+
     private final Server origin;
     private final Server target;
     private final StreamMove move;
     private final String name;
     private final Consumer<String> say;
+    private final String api;
+    private final Comparison comparison;
 
-    public Mirror(Server origin, Server target, StreamMove move, Consumer<String> say) {
+    /** The messages up to this sequence are compared. */
+    private long compared;
+
+    /** The mirror's configuration when it was found to lack nothing; null before that. */
+    private JsonNode verified;
+
+    /** @param api the prefix under which the target reaches the origin's JetStream */
+    public Mirror(Server origin, Server target, StreamMove move, String api, Consumer<String> say) {
         this.origin = origin;
         this.target = target;
         this.move = move;
         this.name = move.name();
+        this.api = api;
         this.say = say;
+        this.comparison = new Comparison(origin, target, name);
+        this.compared = Marks.compared(move.origin());
     }
 
-    public void create(String api) {
-        target.api("STREAM.CREATE." + name, StreamConfigs.mirror(move.origin(), move.replicas(), api));
+    /** Creates the mirror, unless an earlier run has left one that fits. */
+    public void start() {
+        if (move.stage() == StreamMove.Stage.NEW) {
+            create();
+        } else if (!move.target().at("/config/mirror/external/api").asText().equals(api)) {
+            replace(name + ": the target's copy cannot follow the origin");
+        }
+    }
+
+    private ObjectNode config(JsonNode atOrigin) {
+        return StreamConfigs.mirror(atOrigin, move.replicas(), api);
+    }
+
+    private void create() {
+        compared = 0;
+        target.api("STREAM.CREATE." + name, config(origin.stream(name)));
         say.accept(name + ": mirror created");
     }
 
-    /** Returns when the mirror is close behind the origin. */
+    private void replace(String reason) {
+        JsonNode copy = target.stream(name);
+        if (!Marks.isCopyOf(copy, move.origin())
+                || !StreamConfigs.isStandby(copy)
+                || target.consumers(name).stream().anyMatch(one -> ConsumerMove.moves(one) && !Marks.isHeld(one))) {
+            throw new MoveException(reason + ". The copy is in use; delete it at the target and run the command again");
+        }
+        say.accept(reason + "; copying the stream again");
+        target.api("STREAM.DELETE." + name, null);
+        create();
+    }
+
+    private void repairing(Runnable step) {
+        try {
+            step.run();
+        } catch (Comparison.DifferenceException e) {
+            replace(e.getMessage());
+            step.run();
+        }
+    }
+
+    /** Returns when the mirror is close behind the origin, and has its settings and sequences. */
     public void catchUp() {
+        repairing(this::follow);
+    }
+
+    private JsonNode copySettings() {
+        JsonNode config = config(origin.stream(name));
+        target.api("STREAM.UPDATE." + name, config);
+        return config;
+    }
+
+    private void follow() {
+        JsonNode config = copySettings();
         Deadline near;
         do {
             near = Deadline.in(NEAR);
-            await(origin.stream(name).at("/state/last_seq").asLong(), true);
+            await(lastAtOrigin(), true);
         } while (near.passed());
-        if (state(target).path("messages").asLong()
-                > state(origin).path("messages").asLong()) {
-            removeDeleted();
+        comparison.compareSequences(true);
+        verified = config;
+    }
+
+    /** Compares the whole stream while the origin takes writes. A mirror that differs is replaced once. */
+    void verify() {
+        repairing(() -> {
+            compareNew();
+            follow();
+        });
+    }
+
+    /** Compares the messages that have come since the last call, until it is close behind the origin. */
+    void compareNew() {
+        long smallest = Long.MAX_VALUE;
+        for (int behind = 0; behind < MAX_ROUNDS_BEHIND; ) {
+            Deadline near = Deadline.in(NEAR);
+            long last = lastAtOrigin();
+            long count = last - compared;
+            compareThrough(last, true);
+            if (count == 0 || !near.passed()) {
+                return;
+            }
+            behind += count < smallest ? 0 : 1;
+            smallest = Math.min(smallest, count);
         }
+        if (lastAtOrigin() - compared <= MAX_MESSAGES_BEHIND) {
+            return;
+        }
+        throw new MoveException(name + ": the origin stores messages faster than they are compared. Run the command"
+                + " nearer to the servers, or at a quieter time");
+    }
+
+    private void compareThrough(long last, boolean patient) {
+        await(last, patient);
+        comparison.compareMessages(compared, last);
+        compared = last;
+    }
+
+    long compared() {
+        return compared;
     }
 
     /**
@@ -61,7 +159,7 @@ public final class Mirror {
      *
      * @param patient whether progress starts the time-out again
      */
-    void await(long sequence, boolean patient) {
+    private void await(long sequence, boolean patient) {
         Deadline deadline = Deadline.in(target.timeout());
         Deadline report = Deadline.in(REPORT);
         long reached = -1;
@@ -79,9 +177,12 @@ public final class Mirror {
             if (report.passed()) {
                 report = Deadline.in(REPORT);
                 say.accept(progress(info.path("state"), error));
-                if (patient && !error.isEmpty()) {
-                    // A mirror with discard: new may be full of messages that the origin has deleted.
-                    removeDeleted();
+                if (!error.isEmpty()) {
+                    // A mirror with discard: new may be full of messages that the origin has deleted, or have old
+                    // limits.
+                    verified = null;
+                    copySettings();
+                    comparison.compareSequences(true);
                 }
             }
             if (!deadline.pause(Duration.ofMillis(poll))) {
@@ -93,7 +194,7 @@ public final class Mirror {
     }
 
     private String progress(JsonNode copied, String error) {
-        JsonNode whole = state(origin);
+        JsonNode whole = origin.stream(name).path("state");
         long messages = whole.path("messages").asLong();
         return "%s: %d%% copied, %s of %s%s"
                 .formatted(
@@ -104,82 +205,28 @@ public final class Mirror {
                         error.isEmpty() ? "" : "; " + error);
     }
 
-    /** Makes the mirror equal to an origin that takes no writes. A mirror does not follow deletes and purges. */
-    void reconcile() {
-        JsonNode copy = state(target);
-        JsonNode whole = state(origin);
-        if (!copy.path("messages").equals(whole.path("messages"))
-                || (copy.path("messages").asLong() > 0
-                        && !copy.path("first_seq").equals(whole.path("first_seq")))) {
-            removeDeleted();
-            copy = state(target);
-            whole = state(origin);
-        }
-        long missing = whole.path("messages").asLong() - copy.path("messages").asLong();
-        if (missing > 0 && !isExpiring(whole)) {
-            throw new MoveException(("%s: the mirror lacks %s that the origin has; its limits may have removed them."
-                            + " Delete the stream at the target and run the command again")
-                    .formatted(name, Amounts.count(missing, "message")));
-        }
-    }
-
-    /** Whether the two servers may differ because their clocks remove messages at different moments. */
-    private boolean isExpiring(JsonNode whole) {
-        JsonNode config = move.origin().path("config");
-        long maxAge = config.path("max_age").asLong();
-        return config.path("allow_msg_ttl").asBoolean()
-                || config.path("allow_msg_schedules").asBoolean()
-                || (maxAge > 0
-                        && GoTime.parse(whole.path("first_ts").asText())
-                                .plusNanos(maxAge)
-                                .isBefore(Instant.now().plusSeconds(60)));
-    }
-
-    /** Removes from the mirror what the origin no longer has. Safe while the origin takes writes. */
-    private void removeDeleted() {
-        JsonNode copy = state(target);
-        JsonNode whole = state(origin);
-        long first =
-                Math.min(whole.path("first_seq").asLong(), copy.path("last_seq").asLong() + 1);
-        if (copy.path("messages").asLong() > 0 && first > copy.path("first_seq").asLong()) {
-            target.api("STREAM.PURGE." + name, Server.object().put("seq", first));
-            copy = state(target);
-        }
-        if (whole.path("num_deleted").asLong() == 0 || copy.path("messages").equals(whole.path("messages"))) {
-            return;
-        }
-        JsonNode here = stateWithDeleted(target);
-        Set<Long> gone =
-                here.path("deleted").valueStream().map(JsonNode::asLong).collect(Collectors.toSet());
-        stateWithDeleted(origin)
-                .path("deleted")
-                .valueStream()
-                .map(JsonNode::asLong)
-                .filter(sequence -> sequence >= here.path("first_seq").asLong()
-                        && sequence <= here.path("last_seq").asLong()
-                        && !gone.contains(sequence))
-                .forEach(this::delete);
-    }
-
-    private void delete(long sequence) {
-        try {
-            target.api(
-                    "STREAM.MSG.DELETE." + name,
-                    Server.object().put("seq", sequence).put("no_erase", true));
-        } catch (RefusedException e) {
-            // The mirror's own limits may have removed it meanwhile.
-            if (!e.is(JsError.SEQUENCE_NOT_FOUND) && !e.description().contains("no message found")) {
-                throw e;
+    /** Makes the mirror equal to an origin that takes no writes, or fails. A mirror does not follow deletes and purges. */
+    void complete() {
+        JsonNode info = origin.stream(name);
+        do {
+            compareThrough(info.at("/state/last_seq").asLong(), false);
+            if (!losesOnlyOldest(info) || !comparison.isSparseWithEqualCounts()) {
+                comparison.compareSequences(true);
             }
-        }
+            info = origin.stream(name);
+        } while (info.at("/state/last_seq").asLong() > compared && !StreamConfigs.writesItself(info));
+        // A schedule that was removed because it has fired must be followed by its firing.
+        compareThrough(info.at("/state/last_seq").asLong(), false);
     }
 
-    private JsonNode state(Server server) {
-        return server.stream(name).path("state");
+    /** Whether any message that the mirror has wrongly removed since it was verified would show in its first sequence. */
+    private boolean losesOnlyOldest(JsonNode atOrigin) {
+        return config(atOrigin).equals(verified)
+                && verified.path("max_msgs_per_subject").asLong() <= 1
+                && !verified.path("allow_msg_ttl").asBoolean();
     }
 
-    private JsonNode stateWithDeleted(Server server) {
-        return server.api("STREAM.INFO." + name, Server.object().put("deleted_details", true))
-                .path("state");
+    private long lastAtOrigin() {
+        return origin.stream(name).at("/state/last_seq").asLong();
     }
 }

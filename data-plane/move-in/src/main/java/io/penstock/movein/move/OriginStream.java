@@ -61,17 +61,16 @@ final class OriginStream {
                 .anyMatch(consumer -> consumer.path("num_ack_pending").asLong() > 0);
     }
 
-    /** Takes the stream's subjects away, unless an earlier run has. Answers when that happened. */
-    Instant stopWrites() {
-        JsonNode info = info();
-        return Marks.stoppedAt(Marks.isStopped(info) ? info : update(StreamConfigs.stopped(info, Instant.now())));
+    /** Takes the stream's subjects away, unless an earlier run has. Answers its new info. */
+    JsonNode stopWrites(JsonNode info, long compared) {
+        return Marks.isStopped(info) ? info : update(StreamConfigs.stopped(info, Instant.now(), compared));
     }
 
     /**
-     * The last sequence, including publishes that were still queued when the subjects were taken away. A publish that must be
-     * refused goes through the same queue, so its answer comes after theirs.
+     * Waits for the publishes that were still queued when the subjects were taken away. A publish that must be refused goes
+     * through the same queue, so its answer comes after theirs.
      */
-    long lastSequence(boolean acknowledges) {
+    void awaitQueued(boolean acknowledges) {
         Headers impossible = new Headers().put("Nats-Expected-Last-Sequence", Long.toString(1L << 62));
         Deadline deadline = Deadline.in(origin.timeout());
         long told = 0;
@@ -98,7 +97,6 @@ final class OriginStream {
             }
             stored = info().at("/state/last_seq").asLong();
         }
-        return stored;
     }
 
     /** Undoes {@link #stopWrites} and {@link #pauseConsumers}. */

@@ -14,6 +14,9 @@ public final class Marks {
 
     static final String SUBJECTS = "move-in.subjects";
 
+    /** Metadata at the origin: up to which sequence the messages were compared when the writes were stopped. */
+    static final String COMPARED = "move-in.compared";
+
     /** Metadata at the origin: when the move was finished. */
     static final String MOVED = "move-in.moved";
 
@@ -42,6 +45,10 @@ public final class Marks {
 
     public static Instant stoppedAt(JsonNode origin) {
         return Instant.parse(of(origin, STOPPED));
+    }
+
+    public static long compared(JsonNode origin) {
+        return isStopped(origin) ? origin.at("/config/metadata").path(COMPARED).asLong() : 0;
     }
 
     /** Whether the command has paused this consumer. */

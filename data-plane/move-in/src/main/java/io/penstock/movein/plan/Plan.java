@@ -44,7 +44,9 @@ public record Plan(List<StreamMove> moves, List<String> obstacles, List<String> 
                         .thenComparing(StreamMove::name))
                 .toList();
         Plan plan = new Plan(
-                all.stream().filter(move -> choice.includes(move.name())).toList(),
+                all.stream()
+                        .filter(move -> choice.includes(move.name()) && !staysForMqtt(move))
+                        .toList(),
                 new ArrayList<>(),
                 new ArrayList<>());
         plan.checkServers(origin, target);
@@ -54,6 +56,8 @@ public record Plan(List<StreamMove> moves, List<String> obstacles, List<String> 
         unknown.forEach(name -> plan.obstacles.add("The origin has no stream " + name
                 + ". Names are case-sensitive, and buckets are named KV_<bucket> and OBJ_<bucket>."));
         all.forEach(move -> plan.checkSubjects(move, choice.includes(move.name()), target));
+        plan.checkMqtt(all, choice);
+        plan.checkRepublishes(all, target);
         for (StreamMove move : plan.moves) {
             plan.checkStage(move);
             if (move.awaitsCutOver()) {
@@ -72,6 +76,57 @@ public record Plan(List<StreamMove> moves, List<String> obstacles, List<String> 
 
     private static List<JsonNode> consumersOf(Side origin, String stream) {
         return origin.consumers().getOrDefault(stream, List.of());
+    }
+
+    /** nats-server keeps the state of its MQTT clients in these streams. */
+    private static boolean staysForMqtt(StreamMove move) {
+        return move.name().startsWith("$MQTT_") && !Marks.isStopped(move.origin());
+    }
+
+    private void checkMqtt(List<StreamMove> all, Choice choice) {
+        List<String> names =
+                all.stream().filter(Plan::staysForMqtt).map(StreamMove::name).toList();
+        if (!names.isEmpty()) {
+            (names.stream().anyMatch(choice.only::contains) ? obstacles : notes)
+                    .add(String.join(", ", names)
+                            + ": not moved. Penstock has no MQTT, so MQTT clients must stay at the origin.");
+        }
+    }
+
+    private void checkRepublishes(List<StreamMove> all, Side target) {
+        List<String> order = Republishes.groups(moves).stream()
+                .flatMap(List::stream)
+                .filter(StreamMove::awaitsCutOver)
+                .map(StreamMove::name)
+                .toList();
+        List<StreamMove> unmoved =
+                all.stream().filter(StreamMove::awaitsCutOver).toList();
+        List<JsonNode> feeders = new ArrayList<>(target.streams());
+        unmoved.forEach(move -> feeders.add(move.origin()));
+        feeders.removeIf(stream -> StreamConfigs.republishedTo(stream).isEmpty());
+        for (JsonNode feeder : feeders) {
+            for (StreamMove fed : unmoved) {
+                if (Republishes.feeds(feeder, fed.origin())) {
+                    checkRepublish(StreamConfigs.name(feeder), fed, order);
+                }
+            }
+        }
+    }
+
+    private void checkRepublish(String feeder, StreamMove fed, List<String> order) {
+        String fact = fed.name() + ": it stores what " + feeder + " republishes";
+        int first = order.indexOf(feeder);
+        int second = order.indexOf(fed.name());
+        if (first >= 0 && second > first) {
+            notes.add(fact + ", so the two share one write pause.");
+        } else if (second >= 0) {
+            (fed.isWithoutWrites() ? notes : obstacles)
+                    .add(fact + ", and loses those messages in its write pause. "
+                            + (first < 0 ? "Move both in one run, or stop" : "The republishes form a loop. Stop")
+                            + " the publishers of " + feeder + " and remove its republish for the move.");
+        } else if (first >= 0) {
+            notes.add(fact + ". If it is to move too, move both in one run.");
+        }
     }
 
     private void checkServers(Side origin, Side target) {
@@ -156,7 +211,7 @@ public record Plan(List<StreamMove> moves, List<String> obstacles, List<String> 
                 notes.add(name + ": it feeds a mirror or source, which gets no messages after the cut-over.");
             } else if (ConsumerMove.moves(consumer)
                     && move.method() == StreamMove.Method.MIRROR
-                    && !ConsumerMove.keepsPolicy(consumer)) {
+                    && (!ConsumerMove.keepsPolicy(consumer) || ConsumerMove.startsEarly(consumer))) {
                 notes.add(
                         "%s: its deliver policy %s is replaced by a start position. Applications must not declare it anew."
                                 .formatted(

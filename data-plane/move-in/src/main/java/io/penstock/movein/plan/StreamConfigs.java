@@ -14,6 +14,8 @@ public final class StreamConfigs {
             "subject_transform",
             "republish",
             "sealed",
+            "max_msg_size",
+            "consumer_limits",
             "deny_delete",
             "deny_purge",
             "discard_new_per_subject",
@@ -21,6 +23,20 @@ public final class StreamConfigs {
             "allow_atomic",
             "allow_batched",
             "allow_msg_schedules");
+
+    /** Settings that would let a restored stream write, refuse what the origin holds, or keep it from being corrected. */
+    private static final List<String> ONLY_AFTER_COMPARISON = List.of(
+            "subject_transform",
+            "republish",
+            "sealed",
+            "max_msg_size",
+            "consumer_limits",
+            "deny_delete",
+            "deny_purge",
+            "subject_delete_marker_ttl");
+
+    /** What a mirror asks for as its consumer's {@code inactive_threshold}. */
+    private static final long READER_INACTIVE_NANOS = 10_000_000_000L;
 
     private StreamConfigs() {}
 
@@ -44,9 +60,70 @@ public final class StreamConfigs {
         return "$MOVED." + stream;
     }
 
-    public static ObjectNode stopped(JsonNode origin, Instant now) {
+    /** The only subject of a restored stream until it takes over. */
+    private static String standbySubject(JsonNode stream) {
+        return "$MOVING." + name(stream);
+    }
+
+    /** Whether a copy at the target takes no writes yet. */
+    public static boolean isStandby(JsonNode target) {
+        return target.path("config").hasNonNull("mirror") || listenedTo(target).contains(standbySubject(target));
+    }
+
+    /** Whether acknowledgements remove its messages. */
+    public static boolean isQueue(JsonNode stream) {
+        return !stream.at("/config/retention").asText().equals("limits");
+    }
+
+    /** Schedules and delete markers are stored without a publish, so also after the writes are stopped. */
+    public static boolean writesItself(JsonNode stream) {
+        return stream.at("/config/allow_msg_schedules").asBoolean()
+                || stream.at("/config/subject_delete_marker_ttl").asLong() > 0;
+    }
+
+    /** Whether stopping the stream puts {@link #divertedPrefix} before the destination of its republish. */
+    public static boolean divertsRepublish(JsonNode stream) {
+        return writesItself(stream) && !republishedTo(stream).isEmpty();
+    }
+
+    public static String divertedPrefix(String stream) {
+        return parkedSubject(stream) + ".";
+    }
+
+    /** The destination of its republish, also while that is diverted; empty if it has none. */
+    static String republishedTo(JsonNode stream) {
+        String destination =
+                stream.path("config").path("republish").path("dest").asText("");
+        if (destination.isEmpty()) {
+            return destination;
+        }
+        String prefix = divertedPrefix(name(stream));
+        return destination.startsWith(prefix) ? destination.substring(prefix.length()) : destination;
+    }
+
+    /** Whether the stream's {@code consumer_limits} refuse a mirror's consumer without {@link #fitReader}. */
+    public static boolean refusesMirrors(JsonNode stream) {
+        return stream.at("/config/consumer_limits/max_ack_pending").asLong() > 0
+                || readerInactiveNanos(stream) < READER_INACTIVE_NANOS;
+    }
+
+    /** Fits the configuration of a temporary consumer without acknowledgements to the stream's {@code consumer_limits}. */
+    public static void fitReader(ObjectNode consumer, JsonNode stream) {
+        consumer.put("max_ack_pending", -1).put("inactive_threshold", readerInactiveNanos(stream));
+    }
+
+    private static long readerInactiveNanos(JsonNode stream) {
+        long limit = stream.at("/config/consumer_limits/inactive_threshold").asLong();
+        return limit > 0 ? Math.min(limit, READER_INACTIVE_NANOS) : READER_INACTIVE_NANOS;
+    }
+
+    public static ObjectNode stopped(JsonNode origin, Instant now, long compared) {
         ObjectNode config = copy(origin);
+        if (divertsRepublish(origin)) {
+            config.withObjectProperty("republish").put("dest", divertedPrefix(name(origin)) + republishedTo(origin));
+        }
         config.withObjectProperty("metadata")
+                .put(Marks.COMPARED, Long.toString(compared))
                 .put(Marks.STOPPED, now.toString())
                 .put(Marks.SUBJECTS, String.join(" ", subjects(origin)));
         config.putArray("subjects").add(parkedSubject(name(origin)));
@@ -57,7 +134,11 @@ public final class StreamConfigs {
     public static ObjectNode resumed(JsonNode origin) {
         ObjectNode config = copy(origin);
         subjects(origin).forEach(config.putArray("subjects")::add);
-        config.withObjectProperty("metadata").remove(List.of(Marks.STOPPED, Marks.SUBJECTS, Marks.MOVED));
+        config.withObjectProperty("metadata")
+                .remove(List.of(Marks.STOPPED, Marks.SUBJECTS, Marks.COMPARED, Marks.MOVED));
+        if (divertsRepublish(origin)) {
+            config.withObjectProperty("republish").put("dest", republishedTo(origin));
+        }
         return config;
     }
 
@@ -81,10 +162,29 @@ public final class StreamConfigs {
     /** @param api the prefix under which the target reaches the origin's JetStream */
     public static ObjectNode mirror(JsonNode origin, int replicas, String api) {
         ObjectNode config = atTarget(origin, replicas).remove(ONLY_AFTER_PROMOTION);
+        // With discard: new, a stream keeps its messages when its limits are lowered.
+        if (config.path("discard").asText().equals("new")) {
+            raise(config, "max_msgs", origin.at("/state/messages").asLong());
+            raise(config, "max_bytes", origin.at("/state/bytes").asLong());
+        }
         config.putObject("mirror")
                 .put("name", name(origin))
                 .putObject("external")
                 .put("api", api);
+        return config;
+    }
+
+    private static void raise(ObjectNode config, String limit, long held) {
+        if (config.path(limit).asLong() > 0 && config.path(limit).asLong() <= held) {
+            config.put(limit, held + 1);
+        }
+    }
+
+    /** The configuration of a restored stream while it is compared. */
+    public static ObjectNode restored(JsonNode origin, int replicas) {
+        ObjectNode config = atTarget(origin, replicas).remove(ONLY_AFTER_COMPARISON);
+        config.putArray("subjects").add(standbySubject(origin));
+        config.withObjectProperty("metadata").put("penstock.suspended", "true");
         return config;
     }
 

@@ -22,6 +22,8 @@ public record StreamMove(JsonNode origin, JsonNode target, List<JsonNode> consum
 
     public enum Stage {
         NEW,
+
+        /** The target has a mirror, or a restored backup that takes no writes yet. */
         MIRRORING,
 
         /** The target takes the writes; consumers may be missing. */
@@ -42,7 +44,7 @@ public record StreamMove(JsonNode origin, JsonNode target, List<JsonNode> consum
 
     /** Whether acknowledgements remove its messages. */
     public boolean isQueue() {
-        return !origin.at("/config/retention").asText().equals("limits");
+        return StreamConfigs.isQueue(origin);
     }
 
     public boolean isBucket() {
@@ -59,7 +61,7 @@ public record StreamMove(JsonNode origin, JsonNode target, List<JsonNode> consum
         if (!Marks.isCopyOf(target, origin)) {
             return Stage.CLASH;
         }
-        if (target.path("config").hasNonNull("mirror")) {
+        if (StreamConfigs.isStandby(target)) {
             return Stage.MIRRORING;
         }
         return Marks.isStopped(origin) ? Stage.TAKEN_OVER : Stage.CLASH;

@@ -25,17 +25,22 @@ import java.util.stream.Stream;
 
 /** A client's connection to the origin or the target. */
 public final class Server implements AutoCloseable {
+    public static final List<String> ALL_SUBJECTS = List.of(">");
+
     static final ObjectMapper JSON = new ObjectMapper();
 
     private static final Duration ATTEMPT = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofMillis(200);
 
     private final String role;
+    private final Endpoint endpoint;
     private final Connection nats;
     private final Duration timeout;
+    private Connection withoutHeaders;
 
-    private Server(String role, Connection nats, Duration timeout) {
+    private Server(String role, Endpoint endpoint, Connection nats, Duration timeout) {
         this.role = role;
+        this.endpoint = endpoint;
         this.nats = nats;
         this.timeout = timeout;
     }
@@ -48,13 +53,22 @@ public final class Server implements AutoCloseable {
         AtomicReference<String> cause = new AtomicReference<>();
         try {
             try {
-                return new Server(role, Nats.connect(options(endpoint, endpoint.wantsTls(), cause)), timeout);
+                return new Server(
+                        role,
+                        endpoint,
+                        Nats.connect(
+                                options(endpoint, endpoint.wantsTls(), cause).build()),
+                        timeout);
             } catch (IOException e) {
                 if (!Objects.toString(cause.get(), "").contains("SSL required by server")) {
                     throw e;
                 }
                 cause.set(null);
-                return new Server(role, Nats.connect(options(endpoint, true, cause)), timeout);
+                return new Server(
+                        role,
+                        endpoint,
+                        Nats.connect(options(endpoint, true, cause).build()),
+                        timeout);
             }
         } catch (IOException | IllegalArgumentException | IllegalStateException e) {
             String why = Objects.toString(cause.get(), e.getMessage());
@@ -67,7 +81,7 @@ public final class Server implements AutoCloseable {
         }
     }
 
-    private static Options options(Endpoint endpoint, boolean tls, AtomicReference<String> cause) {
+    private static Options.Builder options(Endpoint endpoint, boolean tls, AtomicReference<String> cause) {
         Options.Builder options = Options.builder()
                 .servers(endpoint.urls().stream().map(URI::toString).toArray(String[]::new))
                 .connectionName("penstock move-in")
@@ -109,7 +123,7 @@ public final class Server implements AutoCloseable {
         if (endpoint.inboxPrefix() != null) {
             options.inboxPrefix(endpoint.inboxPrefix());
         }
-        return options.build();
+        return options;
     }
 
     public static ObjectNode object() {
@@ -118,6 +132,25 @@ public final class Server implements AutoCloseable {
 
     public Connection nats() {
         return nats;
+    }
+
+    /** A second connection, for reading streams. The client drops a connection on which a header is not plain ASCII. */
+    public Connection withoutHeaders() {
+        try {
+            if (withoutHeaders == null) {
+                withoutHeaders =
+                        Nats.connect(options(endpoint, nats.getOptions().isTLSRequired(), new AtomicReference<>())
+                                .noHeaders()
+                                .noNoResponders()
+                                .build());
+            }
+            return withoutHeaders;
+        } catch (IOException e) {
+            throw new MoveException(
+                    "cannot open a second connection to the " + role + ": " + Endpoint.withoutSecrets(e.toString()), e);
+        } catch (InterruptedException e) {
+            throw MoveException.interrupted(e);
+        }
     }
 
     public String role() {
@@ -223,6 +256,28 @@ public final class Server implements AutoCloseable {
         }
     }
 
+    /** The first matching message from a sequence on; a missing node if there is none. */
+    public JsonNode messageFrom(String stream, String filter, long sequence) {
+        try {
+            return api("STREAM.MSG.GET." + stream, object().put("seq", sequence).put("next_by_subj", filter))
+                    .path("message");
+        } catch (RefusedException e) {
+            if (e.is(JsError.NO_MESSAGE_FOUND)) {
+                return MissingNode.getInstance();
+            }
+            throw e;
+        }
+    }
+
+    public boolean hasMessage(String stream, List<String> filters, long after, long through) {
+        return after < through
+                && filters.stream()
+                        .anyMatch(filter -> messageFrom(stream, filter, after + 1)
+                                        .path("seq")
+                                        .asLong(Long.MAX_VALUE)
+                                <= through);
+    }
+
     public List<JsonNode> streams() {
         return list("STREAM.LIST", "streams");
     }
@@ -250,6 +305,9 @@ public final class Server implements AutoCloseable {
     public void close() {
         try {
             nats.close();
+            if (withoutHeaders != null) {
+                withoutHeaders.close();
+            }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }

@@ -83,8 +83,8 @@ class PlanTest {
         JsonNode first = stream("A", "'num_replicas':1");
         JsonNode second = stream("B", "'num_replicas':1");
         Side target = side("2.15.0", "{}", info(StreamConfigs.atTarget(second, 1)));
-        Plan stopped =
-                Plan.of(side("2.12.1", "{}", first, info(StreamConfigs.stopped(second, Instant.EPOCH))), target, ALL);
+        Plan stopped = Plan.of(
+                side("2.12.1", "{}", first, info(StreamConfigs.stopped(second, Instant.EPOCH, 0))), target, ALL);
         assertThat(stopped.obstacles()).isEmpty();
         assertThat(stopped.moves())
                 .extracting(StreamMove::stage)
@@ -95,6 +95,54 @@ class PlanTest {
                 .contains("both sides store messages");
     }
 
+    @Test
+    void leavesTheStreamsOfMqttAtTheOrigin() {
+        Side origin = side("2.15.3", "{}", stream("$MQTT_msgs", "'num_replicas':1"), stream("S", "'num_replicas':1"));
+        Plan plan = Plan.of(origin, side("2.15.0", "{}"), ALL);
+        assertThat(plan.moves()).extracting(StreamMove::name).containsExactly("S");
+        assertThat(plan.notes()).singleElement().asString().contains("MQTT clients must stay at the origin");
+        Plan.Choice asked = new Plan.Choice(Set.of("$MQTT_msgs"), Set.of(), 0, false);
+        assertThat(Plan.of(origin, side("2.15.0", "{}"), asked).obstacles()).isEqualTo(plan.notes());
+    }
+
+    @Test
+    void groupsAChainOfRepublishesAndRefusesAFeederThatItCannotStop() {
+        JsonNode end = stream("A", "'subjects':['x.1.y']");
+        JsonNode middle = stream("B", "'republish':{'dest':'x.{{partition(2,1)}}.$1'}");
+        JsonNode head = stream("C", "'republish':{'dest':'B.{{split(1,-)}}'}");
+        Side empty = side("2.15.0", "{}");
+        Plan chain = Plan.of(side("2.15.3", "{}", end, middle, head, stream("D", "'num_replicas':1")), empty, ALL);
+        assertThat(chain.obstacles()).isEmpty();
+        assertThat(Republishes.groups(chain.moves()).stream()
+                        .map(group -> group.stream().map(StreamMove::name).toList()))
+                .containsExactly(List.of("C", "B", "A"), List.of("D"));
+        assertThat(Plan.of(side("2.15.3", "{}", end), side("2.15.0", "{}", middle), ALL)
+                        .obstacles())
+                .singleElement()
+                .asString()
+                .startsWith("A: it stores what B republishes");
+        assertThat(Plan.of(side("2.15.3", "{}", head, stream("B", "'republish':{'dest':'C.>'}")), empty, ALL)
+                        .obstacles())
+                .singleElement()
+                .asString()
+                .contains("form a loop");
+    }
+
+    @Test
+    void namesWhatAMirrorAndTheBackupOfAClusterDoNotKeep() {
+        List<JsonNode> streams = List.of(stream("Q", "'retention':'workqueue'"), stream("S", "'num_replicas':3"));
+        JsonNode worker = TestingJson.of("{'name':'c','config':{'durable_name':'c'}}");
+        Side origin =
+                new Side("2.15.3", "A", true, 1 << 20, TestingJson.of("{}"), streams, Map.of("Q", List.of(worker)));
+        assertThat(String.join(
+                        "\n",
+                        NotKept.of(Plan.of(origin, side("2.15.0", "{}"), ALL).moves(), origin)))
+                .contains(
+                        "Q, S: the ids of messages",
+                        "\nQ: delivery counts, nak delays",
+                        "\nS: the headers Nats-Expected-*");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             all               | 0  | 0 | 0  | 0 | all               | 0  | 0
@@ -103,8 +151,11 @@ class PlanTest {
             all               | 3  | 3 | 0  | 3 | all               | 0  | 0
             new               | 40 | 0 | 0  | 0 | by_start_sequence | 41 | 0
             new               | 43 | 3 | 0  | 3 | by_start_time     | 0  | 0
-            last_per_subject  | 40 | 0 | 0  | 0 | last_per_subject  | 0  | 0
-            last_per_subject  | 40 | 7 | 31 | 1 | by_start_sequence | 32 | 0
+            last              | 40 | 0 | 0  | 0 | by_start_sequence | 41 | 0
+            last              | 0  | 0 | 0  | 0 | by_start_sequence | 77 | 0
+            last              | 77 | 1 | 0  | 1 | by_start_sequence | 77 | 0
+            last_per_subject  | 40 | 0 | 0  | 0 | by_start_sequence | 77 | 0
+            last_per_subject  | 40 | 7 | 31 | 1 | by_start_sequence | 77 | 0
             """)
     void startsAConsumerBehindItsAckFloor(
             String policy,
@@ -115,11 +166,13 @@ class PlanTest {
             String becomes,
             long start,
             long reset) {
-        ConsumerMove move =
-                ConsumerMove.of(TestingJson.of("""
+        ConsumerMove move = ConsumerMove.of(
+                TestingJson.of("""
                 {'created':'2026-01-01T00:00:00Z','config':{'deliver_policy':'%s'},'num_ack_pending':%d,
                  'delivered':{'stream_seq':%d,'consumer_seq':%d},'ack_floor':{'stream_seq':%d,'consumer_seq':%5$d}}
-                """.formatted(policy, pending, delivered, deliveries, floor)));
+                """.formatted(policy, pending, delivered, deliveries, floor)),
+                TestingJson.of("{'state':{'last_ts':'2026-01-02T00:00:00Z'}}"),
+                () -> 77);
         assertThat(move.config().path("deliver_policy").asText()).isEqualTo(becomes);
         assertThat(move.config().path("opt_start_seq").asLong()).isEqualTo(start);
         assertThat(move.resetTo()).isEqualTo(reset);
