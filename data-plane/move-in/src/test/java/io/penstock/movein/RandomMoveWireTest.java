@@ -274,6 +274,11 @@ class RandomMoveWireTest {
             if (worker.policy.equals("last_per_subject") && output.contains("Superseded values may come too")) {
                 offered.removeIf(sequence -> sequence > floor);
             }
+            if (!offered.isEmpty()) {
+                // After some removals nats-server ends a no_wait pull early. A pull that waits gets the rest.
+                offered.removeAll(TestingAccount.pull(account.origin, "S", name, offered.size(), false)
+                        .keySet());
+            }
             assertThat(offered).as("not owed to %s", info).isEmpty();
         }
     }

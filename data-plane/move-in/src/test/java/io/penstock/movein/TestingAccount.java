@@ -117,13 +117,17 @@ final class TestingAccount implements AutoCloseable {
 
     /** What the consumer has ready, by sequence. */
     static Map<Long, Message> fetch(Server at, String stream, String consumer, int most) {
+        return pull(at, stream, consumer, most, true);
+    }
+
+    static Map<Long, Message> pull(Server at, String stream, String consumer, int most, boolean noWait) {
         String path = stream + "." + consumer;
         Subscription inbox = at.nats().subscribe(at.nats().createInbox());
         at.nats()
                 .publish(
                         "$JS.API.CONSUMER.MSG.NEXT." + path,
                         inbox.getSubject(),
-                        Server.bytes(Server.object().put("batch", most).put("no_wait", true)));
+                        Server.bytes(Server.object().put("batch", most).put("no_wait", noWait)));
         Map<Long, Message> messages = new TreeMap<>();
         Deadline deadline = Deadline.in(PATIENCE);
         try {
