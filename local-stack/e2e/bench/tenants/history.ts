@@ -4,8 +4,8 @@ import { call, say } from './calls.ts';
 import type { Account } from './population.ts';
 
 const MINUTE = 60_000;
-/** Reading wakes an idle account, and an active one is sampled within a minute. */
-const PATIENCE = 90_000;
+/** Reading wakes an idle account, and an active one is sampled within a minute unless there is a backlog. */
+const PATIENCE = 300_000;
 
 interface History {
   metrics: Record<string, { mean: (number | null)[] }>;

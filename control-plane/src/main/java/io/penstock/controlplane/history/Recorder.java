@@ -17,6 +17,7 @@ class Recorder {
     private final Rollups rollups;
     private final ConnectFeed feed;
     private final Pace pace;
+    private final SamplingStreak streak = new SamplingStreak();
 
     Recorder(
             Tenancy tenancy,
@@ -40,7 +41,13 @@ class Recorder {
         String account = task.accountId();
         Instant now = sample.time();
 
-        Step step = Step.of(stored, sample, task.quietUntil(), feed.coversTraffic());
+        streak.add(now);
+        // Counters are totals, so a sample that only waited in the queue still gives true mean rates.
+        Optional<StoredSample> previous =
+                stored.map(before -> task.failures() == 0 && streak.covers(before.continuesUntil())
+                        ? new StoredSample(before.snapshot(), before.idleSince(), now)
+                        : before);
+        Step step = Step.of(previous, sample, task.quietUntil(), feed.coversTraffic());
         boolean large = step.snapshot().large();
         Duration shortest = pace.shortest(large, took);
         Duration wait = pace.planned(shortest, Duration.between(step.idleSince(), now));
