@@ -1,7 +1,5 @@
 package io.penstock.jetstream.cluster.balance;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.meta.SoloNames;
@@ -10,9 +8,11 @@ import io.penstock.jetstream.cluster.rpc.NodeLoad;
 import io.penstock.jetstream.cluster.rpc.NodeLoad.Size;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Joins the metadata with the nodes' reports, and answers where something may go. Lives for one round. */
 final class Layout {
@@ -25,9 +25,8 @@ final class Layout {
     /** The largest copy of each moving stream, by generation. */
     private final Map<Long, Group.Listed> moving = new HashMap<>();
 
-/** Generations of the streams whose move waits because their state is too large. */
-final Set<Long> tooLarge = new HashSet<>();
-
+    /** Generations of the streams whose move waits because their state is too large. */
+    final Set<Long> tooLarge = new HashSet<>();
 
     Layout(Observation seen, String uniqueTag, int maxHaAssets) {
         this.seen = seen;
@@ -99,8 +98,10 @@ final Set<Long> tooLarge = new HashSet<>();
             group.listed.add(stream);
             return;
         }
-        if (report.tooLarge() && assigned.group().equals(group.name)) { tooLarge.add(assigned.generation()); }
-group.size = group.size.minus(stream.size());
+        if (report.tooLarge() && assigned.group().equals(group.name)) {
+            tooLarge.add(assigned.generation());
+        }
+        group.size = group.size.minus(stream.size());
         if (!assigned.target().equals(group.name)) {
             group.target.forEach(node -> node.leavingBytes += stream.size().bytes());
         }

@@ -13,7 +13,8 @@ public record Obstacle(Kind kind, String node, String message) {
         NO_QUORUM,
         NO_NODE,
         NO_ROOM,
-        SINGLE_REPLICA, STREAM_TOO_LARGE,
+        SINGLE_REPLICA,
+        STREAM_TOO_LARGE,
         DISK_FULL,
         HOT_LOOP
     }

@@ -78,7 +78,11 @@ final class Planner {
             return;
         }
         if (sameConfig && layout.tooLarge.contains(stream.generation())) {
-            blocked(Obstacle.Kind.STREAM_TOO_LARGE, from.leader, "%s > %s cannot move with over 64 MiB of message ids, TTLs and consumers. Its owner must reduce them.".formatted(stream.account(), stream.stream()));
+            blocked(
+                    Obstacle.Kind.STREAM_TOO_LARGE,
+                    from.leader,
+                    "%s > %s cannot move with over 64 MiB of message ids, TTLs and consumers. Its owner must reduce them."
+                            .formatted(stream.account(), stream.stream()));
             return;
         }
         running.add(new Move(Move.Kind.STREAM, reason, from.name, stream, from.name, to.name, bytes));

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.cluster.hosting;
 
-import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
@@ -13,6 +12,7 @@ import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.loop.Slices;
 import io.penstock.jetstream.quota.QuotaKey;
+import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.storage.StreamState;

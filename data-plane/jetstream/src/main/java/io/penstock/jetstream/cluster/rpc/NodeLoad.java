@@ -65,9 +65,10 @@ public record NodeLoad(
             @JsonProperty("streams") List<StreamLoad> streams) {}
 
     /** One stream, with its estimated share of its loop's time, and whether its state is too large for a move. */
-public record StreamLoad(
+    public record StreamLoad(
             @JsonProperty("account") String account,
             @JsonProperty("name") String name,
             @JsonProperty("size") Size size,
-            @JsonProperty("busy") double busy, @JsonProperty("too_large") boolean tooLarge) {}
+            @JsonProperty("busy") double busy,
+            @JsonProperty("too_large") boolean tooLarge) {}
 }

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.state.index;
 
-
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayList;
@@ -110,7 +109,9 @@ public final class DedupeWindow {
     /** A character outside ASCII takes up to three bytes in a checkpoint. */
     private static int bytesOf(String id) {
         int bytes = ID_BYTES;
-        for (int i = 0; i < id.length(); i++) { bytes += id.charAt(i) < 0x80 ? 1 : 3; }
+        for (int i = 0; i < id.length(); i++) {
+            bytes += id.charAt(i) < 0x80 ? 1 : 3;
+        }
         return bytes;
     }
 

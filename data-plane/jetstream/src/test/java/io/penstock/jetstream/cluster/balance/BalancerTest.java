@@ -245,7 +245,7 @@ class BalancerTest {
         assertThat(fleet.state().stream("A", moving).group()).isEqualTo("G0");
     }
 
-@Test
+    @Test
     void aStreamThatOutgrowsItsMoveIsAnObstacle() {
         addGroups(1, 500);
         String moving = fleet.addStream("G0", 350 * GIB);

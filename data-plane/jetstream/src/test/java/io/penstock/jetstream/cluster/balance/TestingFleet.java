@@ -1,6 +1,5 @@
 package io.penstock.jetstream.cluster.balance;
 
-import java.util.HashSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.consensus.Replica;
@@ -18,6 +17,7 @@ import io.penstock.jetstream.cluster.rpc.NodeLoad.Size;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,7 +42,7 @@ final class TestingFleet implements MetaListener {
     final TestingMetadata metadata = new TestingMetadata(this);
     final History history = new History(15 * MINUTE);
     final Set<String> tooLarge = new HashSet<>();
-final Set<String> offline = new TreeSet<>();
+    final Set<String> offline = new TreeSet<>();
     final Map<String, Long> bytes = new HashMap<>();
     final Map<String, Double> busy = new HashMap<>();
     final Map<String, Set<String>> voters = new HashMap<>();
@@ -267,7 +267,11 @@ final Set<String> offline = new TreeSet<>();
         for (StreamAssignment stream : state().groupStreams(group).all()) {
             long stored = bytesIn(group, stream);
             streams.add(new NodeLoad.StreamLoad(
-                    "A", stream.stream(), new Size(stored, stored, 1, 0), busy.getOrDefault(stream.stream(), 0.0), tooLarge.contains(stream.stream())));
+                    "A",
+                    stream.stream(),
+                    new Size(stored, stored, 1, 0),
+                    busy.getOrDefault(stream.stream(), 0.0),
+                    tooLarge.contains(stream.stream())));
             total = total.plus(streams.getLast().size());
             work += streams.getLast().busy();
         }

@@ -121,7 +121,13 @@ class VerbTest {
         reply(new PeerRequest.StreamInfos("A", List.of("S")), infos, "{'S':{'created':'then'}}");
         NodeLoad.Size size = new NodeLoad.Size(1, 2, 3, 4);
         NodeLoad.GroupLoad group = new NodeLoad.GroupLoad(
-                "G", 0, size, 0.5, List.of("n1"), List.of(), List.of(new NodeLoad.StreamLoad("A", "S", size, 0.25, true)));
+                "G",
+                0,
+                size,
+                0.5,
+                List.of("n1"),
+                List.of(),
+                List.of(new NodeLoad.StreamLoad("A", "S", size, 0.25, true)));
         String sizeJson = "'size':{'bytes':1,'committed':2,'streams':3,'ha_assets':4}";
         reply(
                 new PeerRequest.Load(),
