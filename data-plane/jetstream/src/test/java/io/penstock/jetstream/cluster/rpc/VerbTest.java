@@ -134,7 +134,7 @@ class VerbTest {
                 new NodeLoad(5, 6, List.of(0.5), List.of(group)),
                 "{'capacity':5,'max_file':6,'loops':[0.5],'groups':[{'name':'G','loop':0," + sizeJson
                         + ",'busy':0.5,'voters':['n1'],'current':[],'streams':[{'account':'A','name':'S'," + sizeJson
-                        + ",'busy':0.25}]}]}");
+                        + ",'busy':0.25,'too_large':true}]}]}");
         reply(new PeerRequest.Status(), status(0), "{" + STATUS_FIELDS + "}");
         reply(
                 new PeerRequest.QuotaCount("A", QuotaKey.Resource.MEMORY, 0, false),
