@@ -7,6 +7,7 @@ import io.nats.client.ObjectStore;
 import io.nats.client.ObjectStoreOptions;
 import io.nats.client.Options;
 import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,6 +68,9 @@ final class TestingLoad implements AutoCloseable {
                 while (!end.await(5, TimeUnit.MILLISECONDS)) {
                     answers.add(client.request(subject, "x"));
                 }
+            } catch (SocketTimeoutException e) {
+                // A leader change leaves a publish unanswered. The test decides whether there was one.
+                answers.add("no answer");
             }
             return null;
         });
