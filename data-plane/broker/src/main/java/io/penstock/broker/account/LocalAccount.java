@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Function;
 
 /** One tenant's interest graph, connections and limits. */
 public final class LocalAccount implements RoutingAccount {
@@ -358,34 +359,30 @@ public final class LocalAccount implements RoutingAccount {
         }
     }
 
-    @Override
-    public TrafficStats leafTraffic() {
+    private TrafficStats sumOfLanes(Function<AccountLane, TrafficStats> counters) {
         TrafficStats sum = TrafficStats.NONE;
         for (AccountLane lane : graph.laneStates()) {
-            sum = sum.plus(new TrafficStats(
-                    lane.leafInMessages, lane.leafInBytes, lane.leafOutMessages, lane.leafOutBytes, 0));
+            sum = sum.plus(counters.apply(lane));
         }
         return sum;
+    }
+
+    @Override
+    public TrafficStats leafTraffic() {
+        return sumOfLanes(lane ->
+                new TrafficStats(lane.leafInMessages, lane.leafInBytes, lane.leafOutMessages, lane.leafOutBytes, 0));
     }
 
     @Override
     public TrafficStats gatewayTraffic() {
-        TrafficStats sum = TrafficStats.NONE;
-        for (AccountLane lane : graph.laneStates()) {
-            sum = sum.plus(new TrafficStats(
-                    lane.gatewayInMessages, lane.gatewayInBytes, lane.gatewayOutMessages, lane.gatewayOutBytes, 0));
-        }
-        return sum;
+        return sumOfLanes(lane -> new TrafficStats(
+                lane.gatewayInMessages, lane.gatewayInBytes, lane.gatewayOutMessages, lane.gatewayOutBytes, 0));
     }
 
     @Override
     public TrafficStats routeTraffic() {
-        TrafficStats sum = TrafficStats.NONE;
-        for (AccountLane lane : graph.laneStates()) {
-            sum = sum.plus(new TrafficStats(
-                    lane.routeInMessages, lane.routeInBytes, lane.routeOutMessages, lane.routeOutBytes, 0));
-        }
-        return sum;
+        return sumOfLanes(lane -> new TrafficStats(
+                lane.routeInMessages, lane.routeInBytes, lane.routeOutMessages, lane.routeOutBytes, 0));
     }
 
     @Override
