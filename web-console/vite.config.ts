@@ -6,7 +6,7 @@ const api = process.env.PENSTOCK_API ?? 'http://127.0.0.1:8080';
 export default defineConfig({
   plugins: [react()],
   // `npm run dev` shows this source over a running control plane.
-  server: { proxy: { '/v1': api, '/auth': api } },
+  server: { proxy: { '/v1': api, '/auth': api }, fs: { allow: ['.', '../docs', '../terraform/docs'] } },
   build: {
     target: 'es2022',
     // Inlined assets would be data: URLs, which the content security policy refuses.

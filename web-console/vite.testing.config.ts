@@ -3,4 +3,4 @@ import { defineConfig } from 'vite';
 import { testingApiPlugin } from './testing/vite-plugin';
 
 /** `npm run dev:testing`: this source over the in-memory testing API, with no control plane. */
-export default defineConfig({ plugins: [react(), testingApiPlugin()] });
+export default defineConfig({ plugins: [react(), testingApiPlugin()], server: { fs: { allow: ['.', '../docs', '../terraform/docs'] } } });

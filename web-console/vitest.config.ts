@@ -4,6 +4,7 @@ import { defineConfig } from 'vitest/config';
 // The suffix picks the runner: *.test.ts is pure and runs in node, *.test.tsx gets a document.
 export default defineConfig({
   plugins: [react()],
+  server: { fs: { allow: ['.', '../docs', '../terraform/docs'] } },
   test: {
     restoreMocks: true,
     css: false,

@@ -3,6 +3,7 @@ import { BILLING } from './billing';
 import { COPIES } from './copies';
 import { DATA } from './data';
 import { ENTRY } from './entry';
+import { HELP } from './help';
 import { LINKS } from './links';
 import { SNAPSHOTS } from './snapshots';
 import { MESSAGES } from './messages';
@@ -13,4 +14,4 @@ import { SIGN_IN } from './sign-in';
 import type { Shot } from './shot';
 
 /** Every page of the console, in each state worth looking at. */
-export const SHOTS: readonly Shot[] = [...ENTRY, ...OPERATE, ...DATA, ...COPIES, ...SNAPSHOTS, ...ACCESS, ...ADVISOR, ...HISTORY, ...MESSAGES, ...LINKS, ...BILLING, ...SIGN_IN];
+export const SHOTS: readonly Shot[] = [...ENTRY, ...HELP, ...OPERATE, ...DATA, ...COPIES, ...SNAPSHOTS, ...ACCESS, ...ADVISOR, ...HISTORY, ...MESSAGES, ...LINKS, ...BILLING, ...SIGN_IN];

@@ -3,6 +3,7 @@ import { IconDeviceDesktop, IconLogout, IconMenu2, IconMoon, IconSearch, IconSun
 import { Link, useMatches, useNavigate } from '@tanstack/react-router';
 import { useContact } from '../api/query-client';
 import type { Me } from '../api/types';
+import { HelpMenu } from '../help/HelpMenu';
 import { setPrefs, usePrefs } from '../lib/prefs';
 import { Button } from '../ui/Button';
 import { StateMark } from '../ui/StateMark';
@@ -104,6 +105,7 @@ function Person({ me }: { me: Me }) {
         <Menu.Item onClick={() => setPrefs({ zone: zone === 'utc' ? 'local' : 'utc' })}>
           Show times in {zone === 'utc' ? 'local time' : 'UTC'}
         </Menu.Item>
+        <Menu.Item onClick={() => void navigate({ to: '/profile' })}>Profile</Menu.Item>
         <Menu.Item onClick={() => void navigate({ to: '/second-factor' })}>Second factor</Menu.Item>
         {me.staff ? <Menu.Item onClick={() => void navigate({ to: '/staff/tenants' })}>Staff area</Menu.Item> : null}
         <Menu.Item
@@ -144,6 +146,7 @@ export function Header({ me, place, onPalette, onDrawer }: { me: Me; place: Reac
           <kbd>Ctrl K</kbd>
         </button>
       ) : null}
+      <HelpMenu />
       <Person me={me} />
     </header>
   );

@@ -1,7 +1,7 @@
 import { IconCloudDataConnection, IconFolders, IconGauge, IconLock, IconReceipt, IconRipple, type IconStack2 } from '@tabler/icons-react';
 import { Link } from '@tanstack/react-router';
 import { useAccount, useOnboarding } from '../api/queries';
-import { bytes, share } from '../lib/format';
+import { bytes, bytesOf, share } from '../lib/format';
 import { stepsDone, STEPS } from '../lib/onboarding';
 import { LevelTube } from '../ui/LevelTube';
 import { Brand } from '../ui/Page';
@@ -37,7 +37,7 @@ export function OrgNav({ org, onGo }: { org: string; onGo?: () => void }) {
   return (
     <div>
       <h2>Organisation</h2>
-      <ul>
+      <ul className="paired">
         <li>
           <Link className="nav-link" to="/orgs/$org/projects" params={{ org }} onClick={onGo}>
             <IconFolders size={16} stroke={1.6} aria-hidden="true" />
@@ -106,7 +106,7 @@ export function NavBody({ onGo }: { onGo?: () => void }) {
       {groups.map(([title, items]) => (
         <div key={title}>
           <h2>{title}</h2>
-          <ul>
+          <ul className={title === 'Operate' ? 'paired' : undefined}>
             {items.map((item) => (
               <NavItem key={item.text} item={item} account={id} onGo={onGo} />
             ))}
@@ -119,7 +119,7 @@ export function NavBody({ onGo }: { onGo?: () => void }) {
           <div className="line small">
             <span className="label">Storage</span>
             <span className="to-end ink2">
-              {limit >= 0 ? `${bytes(usage.storage_bytes)} of ${bytes(limit)}` : `${bytes(usage.storage_bytes)}, no limit`}
+              {limit >= 0 ? bytesOf(usage.storage_bytes, limit) : `${bytes(usage.storage_bytes)}, no limit`}
             </span>
           </div>
           {limit >= 0 ? <LevelTube percent={share(usage.storage_bytes, limit)} thin /> : null}

@@ -1,22 +1,23 @@
 import { useMantineColorScheme } from '@mantine/core';
 import { Spotlight, useSpotlight } from '@mantine/spotlight';
-import { IconArrowRight, IconBolt, IconSearch, IconSwitchHorizontal } from '@tabler/icons-react';
+import { IconArrowRight, IconBolt, IconHelp, IconSearch, IconSwitchHorizontal } from '@tabler/icons-react';
 import { useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
 import { useEffect, useId, useMemo } from 'react';
 import { useStreams, useTree } from '../api/queries';
 import type { Consumer } from '../api/types';
+import { useHelpEntries } from '../help/use-help-entries';
 import { bytes } from '../lib/format';
 import { BILLING_PAGES } from './billing-pages';
 import { useHere } from './here';
 import { ACCOUNT_PAGES, type AccountPage } from './account-pages';
-import { type Entry, search } from './palette-match';
+import { type Entry, GROUPS, search } from './palette-match';
 import { paletteStore } from './palette-store';
 import { useAllowedInOrganization } from './permissions';
 import { signOut } from './session';
 import { useFocusBack, useInertPage } from '../ui/Dialog';
 
-const ICON = { 'Go to': IconArrowRight, Run: IconBolt, Accounts: IconSwitchHorizontal } as const;
+const ICON = { 'Go to': IconArrowRight, Run: IconBolt, Accounts: IconSwitchHorizontal, Help: IconHelp } as const;
 
 function useEntries(): Entry[] {
   const here = useHere();
@@ -86,6 +87,7 @@ function useEntries(): Entry[] {
       ...ACCOUNT_PAGES.map(({ text, to }) => page(text === 'Service accounts' ? 'Service accounts and tokens' : text, to)),
       page('Get started', '/accounts/$account/get-started'),
       ...orgEntries,
+      { id: '/profile', group: 'Go to', text: 'Profile', keywords: 'name e-mail email password', run: () => void navigate({ to: '/profile' }) },
       ...streamEntries,
       ...consumerEntries,
       { id: 'run/stream', group: 'Run', text: 'Create stream', run: () => void navigate({ to: '/accounts/$account/streams/~new', params }) },
@@ -97,26 +99,21 @@ function useEntries(): Entry[] {
       },
       { id: 'run/kv', group: 'Run', text: 'Create KV bucket', run: () => void navigate({ to: '/accounts/$account/kv/~new', params }) },
       { id: 'run/object', group: 'Run', text: 'Create object bucket', run: () => void navigate({ to: '/accounts/$account/objects/~new', params }) },
-      { id: 'run/light', group: 'Run', text: 'Use light colours', kind: 'theme appearance', run: () => setColorScheme('light') },
-      { id: 'run/dark', group: 'Run', text: 'Use dark colours', kind: 'theme appearance', run: () => setColorScheme('dark') },
+      { id: 'run/light', group: 'Run', text: 'Use light colours', keywords: 'theme appearance', run: () => setColorScheme('light') },
+      { id: 'run/dark', group: 'Run', text: 'Use dark colours', keywords: 'theme appearance', run: () => setColorScheme('dark') },
       { id: 'run/out', group: 'Run', text: 'Sign out', run: () => void signOut() },
       ...accounts,
     ];
   }, [account, org, mayBill, navigate, streams.data, tree.data, client, setColorScheme]);
 }
 
-const GROUPS = ['Go to', 'Run', 'Accounts'] as const;
-
 /** Spotlight moves the selection; the roles and `aria-activedescendant` tell it to screen readers. */
 function PaletteBody() {
   const here = useHere();
   const id = useId();
-  const entries = useEntries();
+  const entries = [...useEntries(), ...useHelpEntries()];
   const { query, selected } = useSpotlight(paletteStore);
-  const hits = useMemo(() => {
-    const found = search(entries, query, query ? 12 : 14);
-    return GROUPS.flatMap((group) => found.filter((hit) => hit.entry.group === group));
-  }, [entries, query]);
+  const hits = search(entries, query, query ? 12 : 14);
   // Enter opens the first result, also before any typing and when streams arrive after it.
   const first = hits[0]?.entry.id;
   useEffect(() => paletteStore.updateState((state) => ({ ...state, selected: 0 })), [first]);
@@ -155,7 +152,7 @@ function PaletteBody() {
                         <span className={entry.mono ? 'mono' : undefined}>
                           {pieces.map((piece, i) => (piece.hit ? <mark key={i}>{piece.text}</mark> : <span key={i}>{piece.text}</span>))}
                         </span>{' '}
-                        {entry.kind && entry.kind !== 'page' && !entry.kind.startsWith('theme') ? <span className="ink3 small">{entry.kind}</span> : null}
+                        {entry.kind && entry.kind !== 'page' ? <span className="ink3 small">{entry.kind}</span> : null}
                       </span>
                       <span className="tiny ink3 line">
                         {entry.more}

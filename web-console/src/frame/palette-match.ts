@@ -1,10 +1,14 @@
+export const GROUPS = ['Go to', 'Run', 'Accounts', 'Help'] as const;
+
 export interface Entry {
   id: string;
-  group: 'Go to' | 'Run' | 'Accounts';
+  group: (typeof GROUPS)[number];
   text: string;
   mono?: boolean;
   /** What it is, in quiet words behind the name. */
   kind?: string;
+  /** Words that find it without being shown. */
+  keywords?: string;
   more?: string;
   run: () => void;
 }
@@ -15,7 +19,7 @@ export interface Match {
   pieces: { text: string; hit: boolean }[];
 }
 
-/** Every word must occur in the text or its kind; words found in the text are marked. */
+/** Every word must occur in the text, its kind or its keywords; words found in the text are marked. */
 export function match(entry: Entry, query: string): Match | null {
   const words = query.toLowerCase().split(/\s+/).filter(Boolean);
   const text = entry.text.toLowerCase();
@@ -23,7 +27,7 @@ export function match(entry: Entry, query: string): Match | null {
   for (const word of words) {
     const at = text.indexOf(word);
     if (at >= 0) hits.push([at, at + word.length]);
-    else if (!(entry.kind ?? '').toLowerCase().includes(word)) return null;
+    else if (!`${entry.kind ?? ''} ${entry.keywords ?? ''}`.toLowerCase().includes(word)) return null;
   }
   hits.sort((a, b) => a[0] - b[0]);
   const pieces: Match['pieces'] = [];
@@ -43,12 +47,11 @@ export function search(entries: readonly Entry[], query: string, most = 12): Mat
   const found = entries.map((entry) => match(entry, query)).filter((hit) => hit !== null);
   const first = query.trim().toLowerCase();
   const rank = (hit: Match) => (first && hit.entry.text.toLowerCase().startsWith(first) ? 0 : 1);
-  const groups = ['Go to', 'Run', 'Accounts'];
   return found
     .map((hit, order) => ({ hit, order }))
     .sort(
       (a, b) =>
-        groups.indexOf(a.hit.entry.group) - groups.indexOf(b.hit.entry.group) || rank(a.hit) - rank(b.hit) || a.order - b.order,
+        GROUPS.indexOf(a.hit.entry.group) - GROUPS.indexOf(b.hit.entry.group) || rank(a.hit) - rank(b.hit) || a.order - b.order,
     )
     .map(({ hit }) => hit)
     .slice(0, most);

@@ -47,9 +47,29 @@ const BYTE_UNITS = [
   [1e3, 'KB'],
 ] as const;
 
-/** Decimal units, three digits: 12.2 GB. */
+const BINARY_UNITS = ['PiB', 'TiB', 'GiB', 'MiB', 'KiB'].map((unit, i) => [1024 ** (5 - i), unit] as const);
+
+/** Whether a size is round in KiB, MiB or GiB and not in KB, MB or GB. */
+function isBinary(size: number): boolean {
+  const [binary, decimal] = size < 2 ** 20 ? [2 ** 10, 1e3] : [2 ** 18, 1e6];
+  return Number.isSafeInteger(size) && size % binary === 0 && size % decimal !== 0;
+}
+
+/** A size in the kind of unit that it was stated in: 10 GiB, 20 GB. Any other has decimal units and three digits: 12.2 GB. */
 export function bytes(value: Count | bigint): string {
+  return bytesLike(value, value);
+}
+
+/** "9.5 GiB of 10 GiB": use and limit in the same kind of unit. */
+export function bytesOf(used: Count | bigint, limit: Count | bigint): string {
+  return `${bytesLike(used, limit)} of ${bytes(limit)}`;
+}
+
+/** A size, rounded down, in the kind of unit that `like` is shown in. */
+export function bytesLike(value: Count | bigint, like: Count | bigint): string {
   const n = Number(typeof value === 'bigint' ? value : big(value));
+  const binary = isBinary(Number(like)) && BINARY_UNITS.find(([size]) => n >= size);
+  if (binary) return `${Math.floor((n / binary[0]) * 100) / 100} ${binary[1]}`;
   for (const [size, unit] of BYTE_UNITS) {
     if (n >= size) {
       const scaled = n / size;

@@ -3,6 +3,8 @@ import { useNavigate } from '@tanstack/react-router';
 import { useState } from 'react';
 import { api, body } from '../api/client';
 import { ApiError, asApiError } from '../api/error';
+import { TermsNotice } from '../help/links';
+import { PriceSummary } from '../help/public-plans';
 import { inputProps } from '../lib/form-input';
 import { AuthFrame } from '../ui/AuthFrame';
 import { Button } from '../ui/Button';
@@ -68,6 +70,7 @@ export function SignUpPage() {
             </span>
           )}
         </Field>
+        <TermsNotice />
         <Button type="submit" look="primary" size="large" blocked={busy ? 'The account is being created.' : null}>
           {busy ? 'Creating account' : 'Create account'}
         </Button>
@@ -75,6 +78,7 @@ export function SignUpPage() {
         <p className="small ink2">
           Have an account? <a href="/auth/login?redirect=%2F">Sign in</a>
         </p>
+        <PriceSummary />
       </form>
     </AuthFrame>
   );

@@ -1,5 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import { useEffect } from 'react';
+import { NewTabLink, OperatorLinks } from '../help/links';
 import { Brand } from './Page';
 
 function Turbine({ turning }: { turning: boolean }) {
@@ -98,6 +99,11 @@ export function AuthFrame({ tab, gateOpen, children }: Props) {
           <Brand size={28} />
         </Link>
         <div className="auth-form">{children}</div>
+        <p className="foot-links">
+          <NewTabLink href="/help/guide">Guide</NewTabLink>
+          <NewTabLink href="/help/api">API reference</NewTabLink>
+          <OperatorLinks />
+        </p>
       </main>
       <aside className="auth-side" aria-label="About Penstock">
         <figure>

@@ -1,5 +1,6 @@
 import { IconRefresh } from '@tabler/icons-react';
 import type { ApiError } from '../api/error';
+import { ErrorHelp } from '../help/links';
 import { dateTime } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { Button } from './Button';
@@ -23,6 +24,10 @@ export function ErrorFacts({ error }: { error: ApiError }) {
       </dd>
       <dt>Time</dt>
       <dd>{dateTime(error.at.toISOString(), zone)}</dd>
+      <dt>Help</dt>
+      <dd className="foot-links">
+        <ErrorHelp code={error.code} />
+      </dd>
     </dl>
   );
 }
@@ -56,7 +61,7 @@ export function ErrorPanel({ what, error, safe, onRetry, page }: Props) {
           <p>
             {error.retryable
               ? 'Try again. If it fails twice, send the lines below to support.'
-              : 'The same request will be answered the same way until its cause is mended.'}
+              : 'The same request will be answered the same way until its cause is fixed.'}
           </p>
           <Button look="primary" onClick={onRetry}>
             <IconRefresh size={15} stroke={1.6} aria-hidden="true" />

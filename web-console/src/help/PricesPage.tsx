@@ -1,0 +1,31 @@
+import { Link } from '@tanstack/react-router';
+import { asApiError } from '../api/error';
+import { PlanColumn } from '../pages/billing/PlanColumn';
+import { ButtonLink } from '../ui/Button';
+import { ErrorPanel } from '../ui/ErrorPanel';
+import { Loading } from '../ui/states';
+import { HelpFrame } from './HelpFrame';
+import { usePublicPlans } from './public-plans';
+
+export function PricesPage() {
+  const { data, error, isPending, refetch } = usePublicPlans();
+  return (
+    <HelpFrame tab="Prices">
+      <div className="stack">
+        <h1>Prices</h1>
+        <p className="ink2">
+          Prices are before tax. <Link to="/help/$" params={{ _splat: 'guide/plans-and-bills' }}>Plans and bills</Link> explains how usage is counted.
+        </p>
+        {isPending ? <Loading what="the prices" /> : null}
+        {error && !data ? <ErrorPanel what="The prices could not be read" error={asApiError(error)} onRetry={() => void refetch()} /> : null}
+        <div className="plans">
+          {data?.map((plan) => (
+            <PlanColumn key={plan.key} plan={plan} current={false}>
+              {plan.default ? <ButtonLink look="primary" to="/signup">Sign up</ButtonLink> : <span className="small ink3">Choose it under Billing after you sign up.</span>}
+            </PlanColumn>
+          ))}
+        </div>
+      </div>
+    </HelpFrame>
+  );
+}
