@@ -18,7 +18,7 @@ test('a stream is created from input as people type it', async ({ page, state, u
   await page.getByLabel('Messages', { exact: true }).fill('10.000');
   await expect(page.getByText('Does 10.000 mean 10,000 or 10?')).toBeVisible();
   await page.getByLabel('Messages', { exact: true }).press('Enter');
-  await expect(page.getByText('1 field to mend').first()).toBeVisible();
+  await expect(page.getByText('1 field to fix').first()).toBeVisible();
   expect(state.streams.has('Aufträge')).toBe(false);
   await page.getByRole('button', { name: '10,000', exact: true }).click();
 

@@ -15,7 +15,7 @@ const STALLS: Record<string, [Health['state'], string]> = {
   nobody_pulling: ['watch', 'Nobody is pulling'],
   dead_letter_refused: ['fault', 'Dead letters are refused'],
   filter_matches_nothing: ['watch', 'Its filter matches nothing'],
-  ack_window_full: ['watch', 'All messages it may hold are out for ack'],
+  ack_window_full: ['watch', 'All messages it may hold are unacknowledged'],
 };
 const LEVELS: Record<string, number> = {
   messages_in: 1_200,

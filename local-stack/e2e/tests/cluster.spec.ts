@@ -20,7 +20,7 @@ test('the margin of a stream goes down with each node that is lost and comes bac
   for (let i = 0; i < 3; i++) await owner.store('safe.a', `message ${i}`);
   const page = await owner.goto('/cluster');
   const row = page.getByRole('row', { name: /SAFE/ });
-  await expect(row).toContainText('+1', { timeout: 120_000 });
+  await expect(row).toContainText('1 spare', { timeout: 120_000 });
   await expect(page.getByText(/3 nodes in 3 zones/)).toBeVisible();
 
   // Not the one the CLI goes to.
@@ -62,7 +62,7 @@ test('the margin of a stream goes down with each node that is lost and comes bac
   }
   await owner.goto('/cluster');
   await expect(page.getByRole('listitem').filter({ hasText: lost })).toContainText('serving', { timeout: 120_000 });
-  await expect(row).toContainText('+1', { timeout: 120_000 });
+  await expect(row).toContainText('1 spare', { timeout: 120_000 });
   await expect(page.getByText(/No replica to spare for/)).toBeHidden();
   await expect.poll(advice, { timeout: 120_000 }).toBeUndefined();
   await expect(page.getByText(/cannot be written/)).toBeHidden();

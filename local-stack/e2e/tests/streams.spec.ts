@@ -16,7 +16,7 @@ test('a consumer is created, edited, paused, resumed', async ({ owner }) => {
   await expect(page.getByText(/^2 messages.* behind/)).toBeVisible();
 
   await page.getByRole('link', { name: 'Edit' }).click();
-  await page.getByLabel('Out for ack at once').fill('50');
+  await page.getByLabel('Unacknowledged at once').fill('50');
   await expect(page.getByText('+ max_ack_pending: 50')).toBeVisible();
   await page.getByRole('button', { name: 'Save changes' }).click();
   await expect(page.getByRole('button', { name: 'Pause' })).toBeVisible();

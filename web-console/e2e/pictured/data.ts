@@ -85,7 +85,7 @@ export const DATA: readonly Shot[] = [
     await page.getByLabel('Deliver at most').fill('5');
   } },
   { name: 'consumer-edit', path: `${A}/streams/ORDERS/consumers/billing-worker/edit`, act: async (page) => {
-    await page.getByLabel('Out for ack at once').fill('2500');
+    await page.getByLabel('Unacknowledged at once').fill('2500');
   } },
   { name: 'consumer-pause', path: `${A}/streams/ORDERS/consumers/fulfilment`, act: async (page) => {
     await page.getByRole('button', { name: 'Pause' }).click();

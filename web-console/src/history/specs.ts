@@ -70,7 +70,7 @@ export function consumerCharts(consumer: Consumer): ChartSpec[] {
   const acked: LineSpec = { metric: 'acks', label: 'acked', look: 'dashed' };
   return [
     { title: 'Deliveries per second', lines: [...one('messages_out', 'delivered'), acked, REDELIVERED], show: rate },
-    { title: 'Out for ack', lines: one('ack_pending', 'out'), show: amount, limit: consumer.max_ack_pending },
+    { title: 'Unacknowledged', lines: one('ack_pending', 'out'), show: amount, limit: consumer.max_ack_pending },
     ...lag('behind'),
   ];
 }

@@ -283,6 +283,6 @@ export function consumerSentence(form: ConsumerForm): string {
   const dead = keepsDeadLetters(form) ? (mostTries ? ' Then, or when it is terminated, it is kept as a dead letter.' : ' One that is terminated is kept as a dead letter.') : '';
   const token = valueOf(read.keyToken);
   const keyed = token ? ` Messages with the same token ${token} in their subject are handled one at a time, in order.` : '';
-  const out = mostOut ? ` At most ${count(mostOut)} messages are out for ack at once.` : '';
+  const out = mostOut ? ` At most ${count(mostOut)} messages are unacknowledged at once.` : '';
   return `${at}${what}${to}. A message that is not acknowledged within ${wait} comes again${tries}.${dead}${out}${keyed}`;
 }

@@ -10,7 +10,7 @@ export interface Stall {
   advice: string;
 }
 
-/** True when as many messages are out for ack as may be. */
+/** True when as many messages are unacknowledged as may be. */
 export function atAckLimit(consumer: Consumer): boolean {
   const most = consumer.max_ack_pending ?? -1;
   return most > 0 && consumer.num_ack_pending >= most;
@@ -26,7 +26,7 @@ function describe(reason: string, consumer: Consumer): Pick<Stall, 'title' | 'ad
       };
     case 'ack_window_full':
       return {
-        title: `It may hold ${count(consumer.max_ack_pending ?? 0)} messages out for ack, and all ${out} are out.`,
+        title: `It may hold ${count(consumer.max_ack_pending ?? 0)} unacknowledged messages, and it has ${out}.`,
         advice: `Nothing new is delivered until one is acknowledged. If the oldest pending ones fail again and again, look at them${consumer.dead_letter_subject ? '' : ' and turn on dead letters'}. If the workers are only slow, raise the limit.`,
       };
     case 'nobody_pulling':

@@ -10,7 +10,7 @@ const cluster = (leader: string | null, ...replicas: [string, boolean, boolean, 
 
 it('survives one more loss while all three are in step', () => {
   const found = quorum(3, cluster('a1', ['c1', true, false], ['b1', true, false]));
-  expect(found).toMatchObject({ margin: 1, state: 'spare', word: '+1' });
+  expect(found).toMatchObject({ margin: 1, state: 'spare', word: '1 spare' });
   expect(found.replicas.map((replica) => replica.name)).toEqual(['a1', 'b1', 'c1']);
 });
 
@@ -40,7 +40,7 @@ it('still writes while both others only lag', () => {
 });
 
 it('survives two of five', () => {
-  expect(quorum(5, cluster('a1', ['a2', true, false], ['b1', true, false], ['b2', true, false], ['c1', true, false])).word).toBe('+2');
+  expect(quorum(5, cluster('a1', ['a2', true, false], ['b1', true, false], ['b2', true, false], ['c1', true, false])).word).toBe('2 spare');
 });
 
 it('counts a replica without a node as missing', () => {
@@ -50,17 +50,17 @@ it('counts a replica without a node as missing', () => {
 });
 
 it('claims nothing where the broker tells nothing of the replicas', () => {
-  expect(quorum(3, null)).toMatchObject({ state: 'unknown', word: 'R3' });
+  expect(quorum(3, null)).toMatchObject({ state: 'unknown', word: '3 replicas' });
 });
 
-it('calls one replica R1, whatever the broker tells of it', () => {
-  expect(quorum(1, null).word).toBe('R1');
-  expect(quorum(1, cluster('a1')).word).toBe('R1');
+it('names a single replica, whatever the broker tells of it', () => {
+  expect(quorum(1, null).word).toBe('1 replica');
+  expect(quorum(1, cluster('a1')).word).toBe('1 replica');
 });
 
 it('counts the replicas that serve while a stream is scaled', () => {
   const found = quorum(3, { ...cluster('a1'), scaling_from: 1 });
-  expect(found).toMatchObject({ state: 'solo', word: 'R1' });
+  expect(found).toMatchObject({ state: 'solo', word: '1 replica' });
   expect(found.means).toContain('being copied to 3 replicas');
 });
 

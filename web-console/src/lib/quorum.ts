@@ -22,7 +22,7 @@ export interface Quorum {
   /** How many more of them may be lost before writes stop; negative once they have stopped. */
   margin: number;
   state: 'solo' | 'spare' | 'bare' | 'lost' | 'unknown';
-  /** "+1", "0", "lost", "R1". */
+  /** "1 spare", "no spare", "lost", "1 replica". */
   word: string;
   /** The finding as a sentence. */
   means: string;
@@ -55,11 +55,11 @@ function ofServing(replicas: number, cluster: ClusterInfo | null | undefined): Q
     return { size: 1, replicas: known, margin: -1, state: 'lost', word: 'offline', means: 'Its one replica does not answer: the stream waits until that node is back.' };
   }
   if (size <= 1) {
-    return { size: 1, replicas: known, margin: 0, state: 'solo', word: 'R1', means: 'One replica: if its node is down, the stream waits until the node is back.' };
+    return { size: 1, replicas: known, margin: 0, state: 'solo', word: '1 replica', means: 'One replica: if its node is down, the stream waits until the node is back.' };
   }
   const majority = Math.floor(size / 2) + 1;
   if (known.length === 0) {
-    return { size, replicas: known, margin: 0, state: 'unknown', word: `R${size}`, means: `${size} replicas. The broker tells nothing of them here.` };
+    return { size, replicas: known, margin: 0, state: 'unknown', word: `${size} replicas`, means: `${size} replicas. The broker tells nothing of them here.` };
   }
   const good = known.filter((replica) => replica.state === 'leader' || replica.state === 'current').length;
   // A leader answers for its majority: a replica that only lags still counts its votes, but is no spare.
@@ -68,9 +68,9 @@ function ofServing(replicas: number, cluster: ClusterInfo | null | undefined): Q
     return { size, replicas: known, margin: Math.min(-1, margin), state: 'lost', word: 'lost', means: `Fewer than ${majority} of ${size} replicas are there: writes are refused, nothing acknowledged is lost.` };
   }
   if (margin <= 0) {
-    return { size, replicas: known, margin: 0, state: 'bare', word: '0', means: `Writes go on, but no replica is to spare: ${whyBare(known, size)}. One more loss stops them.` };
+    return { size, replicas: known, margin: 0, state: 'bare', word: 'no spare', means: `Writes go on, but no replica is to spare: ${whyBare(known, size)}. One more loss stops them.` };
   }
-  return { size, replicas: known, margin, state: 'spare', word: `+${margin}`, means: `A write counts once ${majority} of ${size} replicas have it. ${margin === 1 ? 'One more' : `${margin} more`} may be lost and writes go on.` };
+  return { size, replicas: known, margin, state: 'spare', word: `${margin} spare`, means: `A write counts once ${majority} of ${size} replicas have it. ${margin === 1 ? 'One more' : `${margin} more`} may be lost and writes go on.` };
 }
 
 /** Says how far a replica that is not current has got. */

@@ -32,7 +32,7 @@ export function toRateForm(limits: RateLimits): RateForm {
 }
 
 export function rateProblem(form: RateForm): string | null {
-  return RATES.some(({ rate }) => problemOf(readRate(form[rate], rate === 'bytes'))) ? 'A rate needs mending.' : null;
+  return RATES.some(({ rate }) => problemOf(readRate(form[rate], rate === 'bytes'))) ? 'A rate is not valid.' : null;
 }
 
 /** The rates that differ from `before`. An empty field is -1. */

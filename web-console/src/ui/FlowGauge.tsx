@@ -32,10 +32,12 @@ interface Props {
   outlets: readonly Outlet[];
   outletHead: string;
   noOutlets: React.ReactNode;
+  /** A phone leaves out the outlets, which the page lists elsewhere. */
+  brief?: boolean;
 }
 
-const ROW = 42;
-const TANK = 210;
+const ROW = 32;
+const TANK = 112;
 
 /** 6 to 16 px on a log scale of the rate. */
 function pipeWidth(rate: number | null): number {
@@ -86,21 +88,8 @@ function OutletPipes({ outlets }: { outlets: readonly Outlet[] }) {
   );
 }
 
-// Pixels below the rim that the two lines of text at the top of a tank take.
-const TOP_TEXT = { from: 8, to: 48 };
-
-// Percent of a tank's height on either side of a tick that its figure takes.
-const TICK_TEXT = 4;
-
-/** How far below the rim the text at the top stands: below the surface where that would run through it. */
-function topText(percent: number | null): number | undefined {
-  if (percent === null || percent === 0) return undefined;
-  const surface = ((100 - percent) / 100) * (TANK - 4);
-  return surface > TOP_TEXT.from && surface < TOP_TEXT.to ? surface + TOP_TEXT.from : undefined;
-}
-
 /** In, stored, out: pipe width is the rate, the level is how full, the tubes are how far behind. */
-export function FlowGauge({ label, inflow, tank, outlets, outletHead, noOutlets }: Props) {
+export function FlowGauge({ label, inflow, tank, outlets, outletHead, noOutlets, brief }: Props) {
   const flowing = inflow.rate !== null && inflow.rate > 0;
   const width = pipeWidth(inflow.rate);
   const centred = outlets.length < 5 && outlets.length > 0;
@@ -118,10 +107,6 @@ export function FlowGauge({ label, inflow, tank, outlets, outletHead, noOutlets 
           {flowing ? <path className="flowing" d="M0 10H74" /> : null}
         </svg>
       </div>
-      <svg className="pipes flow-pipe-down" width="24" height="22" aria-hidden="true">
-        <path className="wall" d="M12 0V22" strokeWidth="20" />
-        <path className={flowing ? 'full' : 'dry'} d="M12 0V22" strokeWidth="16" />
-      </svg>
       <div className={tank.percent === null ? 'tank open' : 'tank'}>
         {/* An empty tank has no surface. */}
         {tank.percent === null || tank.percent === 0 ? null : <div className="level" style={{ height: `${tank.percent}%` }} />}
@@ -130,14 +115,9 @@ export function FlowGauge({ label, inflow, tank, outlets, outletHead, noOutlets 
             {[25, 50, 75].map((tick) => (
               <span key={tick} style={{ bottom: `${tick}%` }} />
             ))}
-            {[25, 50, 75].filter((tick) => Math.abs(tick - (tank.percent ?? 0)) > TICK_TEXT).map((tick) => (
-              <em key={`${tick}-text`} style={{ bottom: `${tick}%` }}>
-                {tick}%
-              </em>
-            ))}
           </div>
         )}
-        <div className="upper" style={{ top: topText(tank.percent) }}>
+        <div className="upper">
           <div className="label">{tank.title}</div>
           <div className="tiny">{tank.limits}</div>
         </div>
@@ -147,7 +127,7 @@ export function FlowGauge({ label, inflow, tank, outlets, outletHead, noOutlets 
         </div>
       </div>
       {outlets.length ? <OutletPipes outlets={outlets} /> : null}
-      <div className="outlets" style={centred ? ({ '--centre': `${Math.max(0, (TANK - outlets.length * ROW) / 2)}px` } as React.CSSProperties) : undefined}>
+      <div className={brief ? 'outlets brief' : 'outlets'} style={centred ? ({ '--centre': `${Math.max(0, (TANK - outlets.length * ROW) / 2)}px` } as React.CSSProperties) : undefined}>
         {outlets.length ? (
           <div className="outlets-head label" aria-hidden="true">
             <span>{outletHead}</span>

@@ -28,7 +28,7 @@ export function SeqTimeline({ line, acknowledged, pending, ackPending, redeliver
   const end = LEFT + WIDE;
   const ticks = Math.min(ackPending, MOST_TICKS, Math.max(0, Math.floor((delivered - floor) / 6)));
   const label =
-    `Sequence timeline. Acknowledged up to ${count(line.ackFloor)}. ${count(BigInt(ackPending))} out for acknowledgement, ` +
+    `Sequence timeline. Acknowledged up to ${count(line.ackFloor)}. ${count(BigInt(ackPending))} unacknowledged, ` +
     `${count(BigInt(redelivered))} of them redelivered. ${count(pending)} not yet delivered. Stream end ${count(line.lastSeq)}.`;
   const near = delivered - floor < 120;
   return (
@@ -112,7 +112,7 @@ export function SeqTimeline({ line, acknowledged, pending, ackPending, redeliver
                 <tspan fontWeight="600" fill="var(--watch)">
                   {count(BigInt(ackPending))}
                 </tspan>{' '}
-                out for ack{atLimit ? ', the limit' : ''}
+                unacknowledged{atLimit ? ', the limit' : ''}
                 {redelivered > 0 ? `, ${count(BigInt(redelivered))} redelivered` : ''}
               </text>
             ) : null}
@@ -135,7 +135,7 @@ export function SeqTimeline({ line, acknowledged, pending, ackPending, redeliver
           <dd>
             <span className="mono">{count(line.ackFloor)}</span>, {acknowledged}
           </dd>
-          <dt>Out for ack</dt>
+          <dt>Unacknowledged</dt>
           <dd>
             <b>{count(BigInt(ackPending))}</b>
             {redelivered > 0 ? `, ${count(BigInt(redelivered))} redelivered` : ''}

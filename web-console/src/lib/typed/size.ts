@@ -45,7 +45,7 @@ export function readSize(typed: string, bare: SizeUnit): Reading<number> {
   return value(Number(whole));
 }
 
-/** "10.7 GB (10,737,418,240 bytes)". */
+/** "10 GiB (10,737,418,240 bytes)". */
 export function sizeWords(size: number): string {
   return size < 1000 ? bytes(size) : `${bytes(size)} (${exactBytes(size)})`;
 }

@@ -167,7 +167,7 @@ export function BucketEditor({ account, kind, first, start, taken, onRestart }: 
           <form onSubmit={submit} noValidate>
             <BucketFields form={form} taken={exists} editing={start !== null} />
             <div className="action-bar">
-              <Button type="submit" look="primary" blocked={busy ? 'The call is under way.' : wrong ? `${wrong} ${wrong === 1 ? 'field' : 'fields'} to mend` : start && list.length === 0 ? 'Nothing is changed yet.' : null}>
+              <Button type="submit" look="primary" blocked={busy ? 'The call is under way.' : wrong ? `${wrong} ${wrong === 1 ? 'field' : 'fields'} to fix` : start && list.length === 0 ? 'Nothing is changed yet.' : null}>
                 {start ? 'Save changes' : `Create ${spec.noun}`}
               </Button>
               {start ? (

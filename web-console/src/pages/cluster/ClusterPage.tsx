@@ -26,7 +26,7 @@ export function ClusterPage() {
       page
       query={query}
       what="the cluster"
-      columns={['Group', 'Quorum margin', 'Leader']}
+      columns={['Group', 'Spare replicas', 'Leader']}
       isEmpty={(cluster) => cluster.nodes.length === 0 && cluster.groups.length === 0}
       empty={
         <>
@@ -116,7 +116,7 @@ function Detail({ account, cluster }: { account: string; cluster: Cluster }) {
         </div>
       </section>
       <Groups account={account} groups={cluster.groups} />
-      <Section title="How to read quorum margin">
+      <Section title="How to read the replica marks">
         <div className="legend">
           {LEGEND.map((entry) => (
             <div key={entry.text}>
@@ -171,7 +171,7 @@ function Groups({ account, groups }: { account: string; groups: readonly Cluster
           <thead>
             <tr>
               <th>Streams</th>
-              <th>Quorum margin</th>
+              <th>Spare replicas</th>
               <th className="from-desk">Leader</th>
               <th className="from-desk from-1060">Group</th>
               <th className="num from-desk">Furthest replica</th>

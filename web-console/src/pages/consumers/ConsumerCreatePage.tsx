@@ -78,7 +78,7 @@ export function ConsumerCreatePage() {
         <form onSubmit={submit} noValidate>
           <ConsumerFields form={form} streamName={stream} stream={streamQuery.data} taken={taken} />
           <div className="action-bar">
-            <Button type="submit" look="primary" blocked={busy ? 'The consumer is being created.' : wrong > 0 ? `${wrong} ${wrong === 1 ? 'field' : 'fields'} to mend` : null}>
+            <Button type="submit" look="primary" blocked={busy ? 'The consumer is being created.' : wrong > 0 ? `${wrong} ${wrong === 1 ? 'field' : 'fields'} to fix` : null}>
               {busy ? 'Creating consumer' : 'Create consumer'}
             </Button>
             <ButtonLink look="ghost" to="/accounts/$account/streams/$stream" params={{ account, stream }} search={{ tab: 'consumers' }}>
@@ -86,7 +86,7 @@ export function ConsumerCreatePage() {
             </ButtonLink>
             {wrong > 0 ? (
               <StateMark state="fault">
-                {wrong} {wrong === 1 ? 'field' : 'fields'} to mend
+                {wrong} {wrong === 1 ? 'field' : 'fields'} to fix
               </StateMark>
             ) : null}
           </div>

@@ -90,7 +90,7 @@ function Editor({ start, account, onRestart }: { start: Consumer; account: strin
   };
 
   const wrong = Object.keys(form.errors).length;
-  const blocked = busy ? 'The change is being saved.' : wrong > 0 ? `${wrong} ${wrong === 1 ? 'field' : 'fields'} to mend` : list.length === 0 ? 'Nothing is changed yet.' : null;
+  const blocked = busy ? 'The change is being saved.' : wrong > 0 ? `${wrong} ${wrong === 1 ? 'field' : 'fields'} to fix` : list.length === 0 ? 'Nothing is changed yet.' : null;
   return (
     <>
       <PageHead

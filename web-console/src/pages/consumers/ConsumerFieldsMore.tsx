@@ -38,7 +38,7 @@ export function Acknowledgement({ form, editing }: Props) {
             <div className="pair">
               <DurationField label="Wait for the ack" placeholder="30" help="After that it comes again." {...textProps(form, 'ackWait')} {...unitProps(form, 'ackWaitUnit')} />
               <CountField label="Deliver at most" help="Times, for one message." {...textProps(form, 'maxDeliver')} />
-              <CountField label="Out for ack at once" help="Messages; then delivery pauses. Default 1,000." {...textProps(form, 'maxAckPending')} />
+              <CountField label="Unacknowledged at once" help="Messages; then delivery pauses. Default 1,000." {...textProps(form, 'maxAckPending')} />
               <DurationsField label="Waits between tries" optional {...textProps(form, 'backoff')} placeholder="1s 30s 5m" help="In place of the wait for the ack; the last one repeats." />
             </div>
             {values.ack === 'flow_control' ? null : <DeadLetterFields form={form} />}

@@ -58,7 +58,7 @@ export function ConsumerList({ account, stream, search, onSearch, empty, action 
     <Listing
       query={{ ...query, data: query.first }}
       what="consumers"
-      columns={['Name', 'Filter', 'Behind', 'Out for ack']}
+      columns={['Name', 'Filter', 'Behind', 'Unacknowledged']}
       isEmpty={({ counts, sample }) => counts.consumers === 0 && sample.complete}
       empty={empty}
     >

@@ -73,7 +73,7 @@ export function ConsumerPage() {
   const { account, stream: streamName, consumer: name } = useParams({ from: '/accounts/$account/streams/$stream/consumers/$consumer' });
   const query = useConsumer(account, streamName, name);
   const stream = useStream(account, streamName);
-  if (query.isPending || stream.isPending) return <Loading what={`consumer ${name}`} columns={['Position', 'Behind', 'Out for ack']} rows={4} />;
+  if (query.isPending || stream.isPending) return <Loading what={`consumer ${name}`} columns={['Position', 'Behind', 'Unacknowledged']} rows={4} />;
   if (!query.data || !stream.data) {
     const error = asApiError(query.error ?? stream.error);
     if (error.status === 404) {
@@ -271,7 +271,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
                   <td className="num ink3">messages</td>
                 </tr>
                 <tr>
-                  <td className="ink2">Out for ack</td>
+                  <td className="ink2">Unacknowledged</td>
                   <td className="num bold">{count(consumer.num_ack_pending)}</td>
                   <td className="num ink3">{consumer.max_ack_pending && consumer.max_ack_pending > 0 ? `of ${count(consumer.max_ack_pending)}` : 'no limit'}</td>
                 </tr>
@@ -330,7 +330,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
         act="Delete consumer"
         name={consumer.name}
         impact={[
-          { what: 'Messages out for ack', figure: count(impact.num_ack_pending), more: 'their acks are refused' },
+          { what: 'Unacknowledged messages', figure: count(impact.num_ack_pending), more: 'their acks are refused' },
           { what: 'Pulls that end', figure: count(impact.num_waiting) },
           { what: 'Not yet delivered', figure: count(impact.num_pending), more: stream.retention === 'interest' ? 'removed unless another consumer wants them' : `stay in ${stream.name}` },
           ...(impact.removal ? [{ what: 'Stored messages removed', ...removalFigures(impact.removal) }] : []),

@@ -23,7 +23,7 @@ export function PendingSection({ consumer }: { consumer: Consumer }) {
   return (
     <Section
       title="Pending messages"
-      aside={consumer.num_ack_pending ? `${count(consumer.num_ack_pending)} out for ack, oldest first` : null}
+      aside={consumer.num_ack_pending ? `${count(consumer.num_ack_pending)} unacknowledged, oldest first` : null}
     >
       <Listing
         query={pending}

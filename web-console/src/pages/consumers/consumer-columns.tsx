@@ -67,7 +67,7 @@ export function consumerColumns(account: string, withStream: boolean, stale: boo
     figure('out_rate', 'Out', 'from-desk', (row) => rateText(row.out_rate)),
     figure('lag_messages', 'Behind', '', (row) => count(row.lag_messages)),
     { id: 'lag_seconds', header: 'In time', className: 'num', sortFirst: 'desc', cell: (row) => <LagCell row={row} /> },
-    figure('num_ack_pending', 'Out for ack', 'from-desk', (row) => count(row.num_ack_pending)),
+    figure('num_ack_pending', 'Unacknowledged', 'from-desk', (row) => count(row.num_ack_pending)),
     figure('num_redelivered', 'Redelivered', 'from-desk from-1060', (row) => count(row.num_redelivered)),
     {
       id: 'last_delivered_at',

@@ -47,7 +47,7 @@ it('resumes a paused consumer', async () => {
 it('saves only the fields that were changed, and locks what the broker fixes', async () => {
   const state = freightState();
   const { router, user } = renderApp(`${CONSUMERS}/billing-worker/edit`, state);
-  const most = await screen.findByLabelText('Out for ack at once');
+  const most = await screen.findByLabelText('Unacknowledged at once');
   expect(screen.getByLabelText<HTMLInputElement>('A message is done when').readOnly).toBe(true);
   await user.clear(most);
   await user.type(most, '2500');

@@ -22,7 +22,7 @@ import { ReadyDialog } from './ReadyDialog';
 import { RevocationsTab } from './RevocationsTab';
 import { IssuanceTable, UsersTable } from './UsersTable';
 
-const TABS = { Users: undefined, 'Signing-key groups': 'groups', Issuances: 'issuances', Revocations: 'revocations' } as const;
+const TABS = { Users: undefined, 'Signing-key groups': 'groups', 'Issued credentials': 'issuances', Revocations: 'revocations' } as const;
 type TabName = keyof typeof TABS;
 
 export function CredentialsPage() {
@@ -34,7 +34,7 @@ export function CredentialsPage() {
   const users = useUsers(account);
   const groups = useGroups(account);
   const tab = (Object.keys(TABS) as TabName[]).find((key) => TABS[key] === search.tab) ?? 'Users';
-  const issuances = useAccountIssuances(account, tab === 'Issuances' || tab === 'Revocations');
+  const issuances = useAccountIssuances(account, tab === 'Issued credentials' || tab === 'Revocations');
   const revocations = useRevocations(account, tab === 'Revocations');
   const no = useDenied('credentials:write');
   const [creating, setCreating] = useState(false);
@@ -103,7 +103,7 @@ export function CredentialsPage() {
         ) : null}
         {tab === 'Signing-key groups' ? <GroupsTab account={account} /> : null}
         {tab === 'Revocations' ? <RevocationsTab account={account} query={revocations} issuances={issuances.data ?? []} blocked={no} /> : null}
-        {tab === 'Issuances' ? (
+        {tab === 'Issued credentials' ? (
           issuances.isPending ? (
             <Loading what="issued credentials" columns={['User', 'Public key', 'State']} />
           ) : issuances.data ? (

@@ -58,7 +58,7 @@ const FACTS: readonly Column<SigningKeyGroup>[] = [
     header: 'Broker',
     cell: ({ sync: { state } }) => (
       <StateMark state={state === 'synced' ? 'steady' : state === 'failed' ? 'fault' : 'work'}>
-        {state === 'synced' ? 'in sync' : state === 'failed' ? 'not in sync' : 'syncing'}
+        {state === 'synced' ? 'in effect' : state === 'failed' ? 'not applied' : 'being applied'}
       </StateMark>
     ),
   },

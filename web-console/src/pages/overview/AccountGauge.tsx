@@ -2,7 +2,7 @@ import { Link } from '@tanstack/react-router';
 import type { AccountOverview, StreamSummary } from '../../api/health';
 import type { Account } from '../../api/types';
 import { storageLimit } from '../../lib/account-words';
-import { bytes, count, rate, share, shortCount } from '../../lib/format';
+import { bytes, bytesLike, count, rate, share, shortCount } from '../../lib/format';
 import { lagLevel, lagWords, toneOf } from '../../lib/lag';
 import { FlowGauge, type Outlet } from '../../ui/FlowGauge';
 import { rateText } from '../streams/list-parts';
@@ -86,16 +86,16 @@ export function AccountGauge({
         percent,
         title: 'Stored',
         limits: percent === null ? 'The account sets no limit' : 'Streams and buckets on file',
-        reading: bytes(stored),
+        reading: bytesLike(stored, limit),
         facts: (
           <>
             {percent === null || used === null ? null : (
               <div className="small">
-                {bytes(used) === bytes(stored) ? '' : `${bytes(used)} on file `}of {bytes(limit)},{' '}
+                {bytes(used) === bytes(stored) ? '' : `${bytesLike(used, limit)} on file `}of {bytes(limit)},{' '}
                 {percent > 0 && percent < 1 ? 'under 1' : Math.floor(percent)}%
               </div>
             )}
-            <div className="small" style={{ marginTop: 6 }}>
+            <div className="small">
               <span className="bold">{shortCount(messages)}</span> messages
             </div>
           </>

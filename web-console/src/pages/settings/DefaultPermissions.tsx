@@ -92,7 +92,7 @@ function EditDialog({ account, reach, onClose }: { account: Account; reach: stri
       title="Change default permissions"
       lead={`Clients that they apply to are disconnected and come back with the new rights.${reach ? ` ${reach}` : ''}`}
       act="Change permissions"
-      blocked={wrong ? 'A subject needs mending.' : same ? 'Nothing is changed yet.' : null}
+      blocked={wrong ? 'A subject is not valid.' : same ? 'Nothing is changed yet.' : null}
       call={call}
       onSubmit={async () => {
         const responses = account.default_permissions?.responses;

@@ -85,7 +85,7 @@ export function ExportsTable({ account, rows, blocked, onEdit }: Props) {
                 <td className="ink2 from-desk">{entry.token_required ? 'accounts with a share' : 'any account'}</td>
                 <td className={entry.share_count ? 'num' : 'num ink3'}>{count(entry.share_count)}</td>
                 <td className="from-desk from-1060">
-                  <StateMark state={entry.sync.state === 'synced' ? 'steady' : entry.sync.state === 'failed' ? 'fault' : 'work'}>{entry.sync.state === 'synced' ? 'in sync' : entry.sync.state}</StateMark>
+                  <StateMark state={entry.sync.state === 'synced' ? 'steady' : entry.sync.state === 'failed' ? 'fault' : 'work'}>{entry.sync.state === 'synced' ? 'in effect' : entry.sync.state === 'failed' ? 'not applied' : 'being applied'}</StateMark>
                 </td>
               </tr>
               {opened === entry.id ? (

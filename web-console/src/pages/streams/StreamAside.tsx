@@ -1,7 +1,7 @@
 import type { Account, UpdateImpact } from '../../api/types';
 import type { DryRunState } from '../../api/use-dry-run';
 import { jetStream } from '../../lib/account-words';
-import { bytes, share } from '../../lib/format';
+import { bytes, bytesOf, share } from '../../lib/format';
 import { type StreamForm, streamSentence, toConfig } from '../../lib/stream-model';
 import { CodeTabs, type CodeTab } from '../../ui/Code';
 import { LevelTube } from '../../ui/LevelTube';
@@ -46,7 +46,7 @@ export function StreamAside({ form, account, dryRun, tabs }: Props) {
                       <span style={{ width: 74 }}>
                         <LevelTube percent={share(used, limit)} />
                       </span>
-                      {bytes(used)} of {bytes(limit)}
+                      {bytesOf(used, limit)}
                     </span>
                   ) : (
                     `${bytes(used)}, no limit`

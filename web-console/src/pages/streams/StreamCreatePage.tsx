@@ -127,7 +127,7 @@ function Creator({ account, start, from }: { account: string; start: StreamForm;
     }
   });
 
-  const blocked = busy ? 'The stream is being created.' : shownWrong > 0 ? `${shownWrong} ${shownWrong === 1 ? 'field' : 'fields'} to mend` : null;
+  const blocked = busy ? 'The stream is being created.' : shownWrong > 0 ? `${shownWrong} ${shownWrong === 1 ? 'field' : 'fields'} to fix` : null;
   return (
     <>
       <PageHead tab="Create stream" title="Create stream" facts={
@@ -156,7 +156,7 @@ function Creator({ account, start, from }: { account: string; start: StreamForm;
             </ButtonLink>
             {shownWrong > 0 ? (
               <StateMark state="fault">
-                {shownWrong} {shownWrong === 1 ? 'field' : 'fields'} to mend
+                {shownWrong} {shownWrong === 1 ? 'field' : 'fields'} to fix
               </StateMark>
             ) : null}
           </div>

@@ -106,7 +106,7 @@ function Editor({ start, account, onRestart }: EditorProps) {
   const blocked = busy
     ? 'The change is being saved.'
     : wrong > 0
-      ? `${wrong} ${wrong === 1 ? 'field' : 'fields'} to mend`
+      ? `${wrong} ${wrong === 1 ? 'field' : 'fields'} to fix`
       : list.length === 0
         ? 'Nothing is changed yet.'
         : null;

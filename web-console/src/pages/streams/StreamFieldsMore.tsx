@@ -97,7 +97,7 @@ export function GuardRails({ form, editing }: Props) {
         {editing ? check('sealed', 'Seal: nothing is added or taken any more', 'One way: a sealed stream stays sealed.', editing.sealed ? oneWay : undefined) : null}
         <More title="Limits of its consumers" open={values.limitAckPending !== '' || values.limitInactive !== ''}>
           <div className="pair">
-            <CountField label="Out for ack at most" {...textProps(form, 'limitAckPending')} help="Messages, for each consumer." />
+            <CountField label="Unacknowledged at most" {...textProps(form, 'limitAckPending')} help="Messages, for each consumer." />
             <DurationField
               label="Removed when idle for"
               placeholder="never"

@@ -2,7 +2,7 @@ import { Link } from '@tanstack/react-router';
 import { useMemo } from 'react';
 import { type ConsumerSummary, useConsumerSummaries } from '../../api/health';
 import type { Stream } from '../../api/types';
-import { big, bytes, count, lastTime, rate, span } from '../../lib/format';
+import { big, bytes, bytesLike, count, lastTime, rate, span } from '../../lib/format';
 import { lagLevel, lagWords, toneOf } from '../../lib/lag';
 import { fullness } from '../../lib/stream-words';
 import { useNow } from '../../lib/use-now';
@@ -59,6 +59,7 @@ export function StreamGauge({ account, stream, readAt }: { account: string; stre
   const hasMessages = stream.state.messages !== '0';
   return (
     <FlowGauge
+      brief
       label={`Flow of ${stream.name}: ${inflow === null ? 'rate not yet measured' : `${rate(inflow)} in`}, ${bytes(stream.state.bytes)} stored, ${all} consumers`}
       inflow={{
         rate: inflow,
@@ -72,13 +73,13 @@ export function StreamGauge({ account, stream, readAt }: { account: string; stre
             </>
           ),
         facts:
-          inflow === null ? 'measured from the second read on' : stream.state.last_time && hasMessages ? lastTime(stream.state.last_time, now) : 'nothing published yet',
+          inflow === null ? 'measuring the rate' : stream.state.last_time && hasMessages ? lastTime(stream.state.last_time, now) : 'nothing published yet',
       }}
       tank={{
         percent: full ? full.percent : null,
         title: 'Stored',
-        limits: full ? (hasMessages && stream.state.first_time ? `Oldest ${span(now - Date.parse(stream.state.first_time))}` : 'Empty') : 'No limit of its own on size or count',
-        reading: bytes(stream.state.bytes),
+        limits: full ? (hasMessages && stream.state.first_time ? `Oldest ${span(now - Date.parse(stream.state.first_time))}` : 'Empty') : 'No size or count limit',
+        reading: bytesLike(stream.state.bytes, stream.max_bytes),
         facts: (
           <>
             {full ? (
@@ -86,11 +87,11 @@ export function StreamGauge({ account, stream, readAt }: { account: string; stre
                 {full.by === 'bytes' ? `of ${bytes(stream.max_bytes)}` : `at ${count(stream.max_msgs)} messages at most`}, {full.percent < 1 && full.percent > 0 ? 'under 1' : Math.floor(full.percent)}%
               </div>
             ) : null}
-            <div className="small" style={{ marginTop: 6 }}>
+            <div className="small">
               <span className="bold">{count(stream.state.messages)}</span> messages
             </div>
             {hasMessages ? (
-              <div className="tiny mono">
+              <div className="tiny mono from-desk">
                 {count(stream.state.first_seq)} to {count(stream.state.last_seq)}
               </div>
             ) : null}
