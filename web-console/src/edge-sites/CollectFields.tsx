@@ -1,5 +1,6 @@
 import { PlainField } from '../ui/FormFields';
-import { type CollectForm, collectProblems } from './words';
+import { SubjectListHints } from '../ui/SubjectHint';
+import { type CollectForm, collectProblems, subjectsOf } from './words';
 
 export function CollectFields({ form, onChange }: { form: CollectForm; onChange: (form: CollectForm) => void }) {
   const problems = collectProblems(form);
@@ -17,6 +18,7 @@ export function CollectFields({ form, onChange }: { form: CollectForm; onChange:
         help="They stay off the link, so each message is stored once at the site and copied once."
         {...field('subjects')}
       />
+      <SubjectListHints subjects={subjectsOf(form)} onChange={(meant) => onChange({ ...form, subjects: meant.join(', ') })} />
       <PlainField
         label="Stream here"
         mono

@@ -1,7 +1,7 @@
 import type { EdgeCollection, EdgeSite, EdgeSiteStatus } from '../api/edge-sites';
 import { lagWords, originsOf, stallWords } from '../lib/origin-words';
 import type { Finding } from '../lib/stream-words';
-import { nameProblem, subjectProblem } from '../lib/subject';
+import { nameProblem, subjectProblem, subjectsIn } from '../lib/subject';
 
 const STATES: Record<EdgeSiteStatus['state'], Finding> = {
   connected: { state: 'steady', word: 'Connected' },
@@ -42,7 +42,7 @@ export interface CollectForm {
 
 export const NO_COLLECTION: CollectForm = { edgeStream: '', subjects: '', stream: '' };
 
-export const subjectsOf = (form: CollectForm): string[] => form.subjects.split(/[\s,]+/).filter(Boolean);
+export const subjectsOf = (form: CollectForm): string[] => subjectsIn(form.subjects);
 
 /** By field; an empty field has no problem, since `incomplete` reports it. */
 export function collectProblems(form: CollectForm): Record<keyof CollectForm, string | null> {

@@ -16,6 +16,11 @@ export function literalProblem(subject: string): string | null {
   return subjectProblem(subject) ?? (wild ? `${subject} has a wildcard; one whole subject is needed.` : null);
 }
 
+/** The subjects of a typed list. A semicolon is a legal character of a subject, so it gets a hint and separates nothing. */
+export function subjectsIn(text: string): string[] {
+  return text.split(/[\s,]+/).filter(Boolean);
+}
+
 /** True when some subject matches both filters. */
 export function subjectsOverlap(a: string, b: string): boolean {
   const left = a.split('.');

@@ -29,3 +29,12 @@ export function SubjectHint({ subject, onReplace, many }: Props) {
     </span>
   );
 }
+
+/** The hints for a list of subjects. `onChange` gets the whole corrected list. */
+export function SubjectListHints({ subjects, onChange }: { subjects: readonly string[]; onChange: (subjects: string[]) => void }) {
+  const replace = (subject: string, meant: string[]) =>
+    onChange([...new Set(subjects.flatMap((other) => (other === subject ? meant : other)))]);
+  return [...new Set(subjects)].map((subject) => (
+    <SubjectHint key={subject} subject={subject} many onReplace={(meant) => replace(subject, meant)} />
+  ));
+}

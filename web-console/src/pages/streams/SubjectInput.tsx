@@ -1,6 +1,7 @@
 import { useState } from 'react';
+import { subjectsIn } from '../../lib/subject';
 import { SubjectChip } from '../../ui/SubjectChip';
-import { SubjectHint } from '../../ui/SubjectHint';
+import { SubjectListHints } from '../../ui/SubjectHint';
 
 interface Props {
   id: string;
@@ -8,7 +9,7 @@ interface Props {
   subjects: readonly string[];
   wrong: boolean;
   placeholder?: string;
-  /** The entries are tags, addresses or the like, and get no hints about subjects. */
+  /** The entries are tags, addresses or the like: a semicolon separates them too, and they get no hints about subjects. */
   plain?: boolean;
   onChange: (subjects: string[]) => void;
 }
@@ -17,13 +18,10 @@ interface Props {
 export function SubjectInput({ id, describedBy, subjects, wrong, placeholder = 'add a subject', plain, onChange }: Props) {
   const [typed, setTyped] = useState('');
   const add = (text: string) => {
-    const added = text
-      .split(/[,\s]+/)
-      .filter((subject) => subject !== '' && !subjects.includes(subject));
+    const added = subjectsIn(plain ? text.replaceAll(';', ',') : text).filter((subject) => !subjects.includes(subject));
     if (added.length) onChange([...subjects, ...new Set(added)]);
     setTyped('');
   };
-  const replace = (subject: string, meant: string[]) => onChange([...new Set(subjects.flatMap((other) => (other === subject ? meant : other)))]);
   const input = (
     <div className={wrong ? 'input subject-input wrong' : 'input subject-input'}>
       {subjects.map((subject) => (
@@ -53,7 +51,7 @@ export function SubjectInput({ id, describedBy, subjects, wrong, placeholder = '
   return (
     <>
       {input}
-      {plain ? null : subjects.map((subject) => <SubjectHint key={subject} subject={subject} many onReplace={(meant) => replace(subject, meant)} />)}
+      {plain ? null : <SubjectListHints subjects={subjects} onChange={onChange} />}
     </>
   );
 }
