@@ -5,7 +5,7 @@ const input = { url: 'nats://127.0.0.1:4222', creds: 'first-app.creds', user: 'f
 
 describe('snippets', () => {
   it.each(LANGUAGES)('%s has the real address and the credential in every act', (language) => {
-    for (const act of ['publish', 'consume', 'request'] as Act[]) {
+    for (const act of ['publish', 'consume', 'request', 'kv', 'object'] as Act[]) {
       const { text } = snippet(language, act, input);
       expect(text).toContain('nats://127.0.0.1:4222');
       expect(text).toContain('first-app.creds');

@@ -1,7 +1,8 @@
+import { BUCKET_SNIPPETS } from './bucket-snippets';
 import type { CodeLanguage } from './highlight';
 import { natsCommand, shell } from './shell';
 
-export type Act = 'publish' | 'consume' | 'request';
+export type Act = 'publish' | 'consume' | 'request' | 'kv' | 'object';
 export const LANGUAGES = ['CLI', 'Java', 'JavaScript', 'Go', 'Python'] as const;
 export type Language = (typeof LANGUAGES)[number];
 
@@ -27,7 +28,7 @@ export interface Snippet {
 const INSTALL: Record<Language, string> = {
   CLI: 'go install github.com/nats-io/natscli/nats@v0.5.0',
   Java: 'io.nats:jnats:2.26.2',
-  JavaScript: 'npm install @nats-io/transport-node @nats-io/jetstream',
+  JavaScript: 'npm install @nats-io/transport-node @nats-io/jetstream @nats-io/kv @nats-io/obj',
   Go: 'go get github.com/nats-io/nats.go',
   Python: 'pip install nats-py',
 };
@@ -56,6 +57,7 @@ function escaped(input: SnippetInput, quote: '"' | "'"): SnippetInput {
 
 function cli(act: Act, s: SnippetInput): string {
   const context = `# once\n${contextCommand(s)}\n\n`;
+  if (act === 'kv' || act === 'object') return context + BUCKET_SNIPPETS.cli[act];
   if (act === 'publish') return `${context}${natsCommand('pub', [s.subject, '{"id":1}'])}`;
   if (act === 'request') return `${context}# in one terminal: answers\nnats reply help.me 'on my way'\n\n# in another: asks and waits\nnats request help.me 'hello'`;
   if (!s.stream) return `${context}${natsCommand('sub', [s.subject])}`;
@@ -66,6 +68,7 @@ function cli(act: Act, s: SnippetInput): string {
 
 function java(act: Act, s: SnippetInput): string {
   const body = {
+    ...BUCKET_SNIPPETS.java,
     publish: s.stream
       ? `      PublishAck ack = nc.jetStream().publish("${s.subject}", "{\\"id\\":1}".getBytes(UTF_8));
       System.out.println(ack.getStream() + " has it as " + ack.getSeqno());`
@@ -99,6 +102,8 @@ function java(act: Act, s: SnippetInput): string {
     'io.nats.client.*',
     ...(act === 'consume' && s.stream && !s.consumer ? ['io.nats.client.api.ConsumerConfiguration'] : []),
     ...(act === 'publish' && s.stream ? ['io.nats.client.api.PublishAck'] : []),
+    ...(act === 'kv' ? ['io.nats.client.api.KeyValueConfiguration'] : []),
+    ...(act === 'object' ? ['io.nats.client.api.ObjectStoreConfiguration'] : []),
     ...(body.includes('Duration') ? ['java.time.Duration'] : []),
   ];
   return `${needs.map((name) => `import ${name};`).join('\n')}
@@ -118,9 +123,15 @@ ${body}
 }`;
 }
 
+const JS_BUCKET_IMPORTS: Partial<Record<Act, string>> = {
+  kv: "import { Kvm } from '@nats-io/kv';\n",
+  object: "import { Objm } from '@nats-io/obj';\n",
+};
+
 function javascript(act: Act, s: SnippetInput): string {
   const usesStream = s.stream !== null && act !== 'request';
   const body = {
+    ...BUCKET_SNIPPETS.javascript,
     publish: s.stream
       ? `const ack = await jetstream(nc).publish('${s.subject}', JSON.stringify({ id: 1 }));
 console.log(ack.stream, 'has it as', ack.seq);
@@ -146,7 +157,7 @@ await nc.drain();`,
     : '';
   return `import { readFile } from 'node:fs/promises';
 import { connect, credsAuthenticator } from '@nats-io/transport-node';
-${imports}
+${JS_BUCKET_IMPORTS[act] ?? imports}
 const nc = await connect({
   servers: '${s.url}',
   authenticator: credsAuthenticator(await readFile('./${s.creds}')),
@@ -157,10 +168,11 @@ ${body}`;
 }
 
 function go(act: Act, s: SnippetInput): string {
-  const usesStream = s.stream !== null && act !== 'request';
+  const usesStream = act === 'kv' || act === 'object' || (s.stream !== null && act !== 'request');
   const check = `\tif err != nil {\n\t\tlog.Fatal(err)\n\t}\n`;
   const start = usesStream ? `\tjs, err := jetstream.New(nc)\n${check}` : '';
   const body = {
+    ...BUCKET_SNIPPETS.go,
     publish: s.stream
       ? `${start}\tack, err := js.Publish(context.Background(), "${s.subject}", []byte(\`{"id":1}\`))
 ${check}\tlog.Println(ack.Stream, "has it as", ack.Sequence)`
@@ -210,6 +222,7 @@ ${body}
 
 function python(act: Act, s: SnippetInput): string {
   const body = {
+    ...BUCKET_SNIPPETS.python,
     publish: s.stream
       ? `    ack = await nc.jetstream().publish("${s.subject}", b'{"id":1}')
     print(ack.stream, "has it as", ack.seq)`

@@ -1,8 +1,9 @@
 import { IconPlus } from '@tabler/icons-react';
 import { useParams } from '@tanstack/react-router';
-import { useId, useMemo, useState } from 'react';
+import { useId, useState } from 'react';
 import { asApiError } from '../api/error';
-import { useConnectInfo, useConsumers, useOnboarding, useStreams, useUsers } from '../api/queries';
+import { useClientUsers } from '../api/client-users';
+import { useConnectInfo, useConsumers, useOnboarding, useStreams } from '../api/queries';
 import type { Onboarding } from '../api/types';
 import { fromNow } from '../lib/format';
 import { type Act, contextCommand, exampleSubject, LANGUAGES, type Language, snippet, type SnippetInput } from '../lib/snippets';
@@ -69,7 +70,7 @@ export function ConnectPage() {
   const { account } = useParams({ from: '/accounts/$account/connect' });
   const id = useId();
   const info = useConnectInfo(account);
-  const users = useUsers(account);
+  const active = useClientUsers(account);
   const streams = useStreams(account);
   const onboarding = useOnboarding(account, true);
   const [userName, setUserName] = useState<string | null>(null);
@@ -79,10 +80,6 @@ export function ConnectPage() {
   const [regionName, setRegionName] = useState<string | null>(null);
   const [act, setAct] = useState<Act>('publish');
 
-  const active = useMemo(
-    () => [...(users.data?.data ?? [])].filter((user) => user.state === 'active').sort((a, b) => (b.last_issued_at ?? '').localeCompare(a.last_issued_at ?? '')),
-    [users.data],
-  );
   const user = userName ?? active[0]?.name ?? '';
   const streamList = (streams.data?.data ?? []).filter((entry) => !keepsBucket(entry));
   const stream = streamName ?? '';
@@ -220,6 +217,8 @@ function SnippetPanel({ id, language, act, onAct, input }: PanelProps) {
             { value: 'publish', label: 'Publish' },
             { value: 'consume', label: 'Consume' },
             { value: 'request', label: 'Request' },
+            { value: 'kv', label: 'Key-value' },
+            { value: 'object', label: 'Objects' },
           ]}
         />
         <span className="mono ink2 small from-desk cut">{shown.install}</span>

@@ -3,7 +3,8 @@ import { Link, useNavigate, useParams } from '@tanstack/react-router';
 import { useEffect, useState } from 'react';
 import { api, newIdempotencyKey } from '../api/client';
 import { type ApiError, asApiError } from '../api/error';
-import { useConnectInfo, useGroups, useOnboarding, useRefresh, useStreams, useUsers } from '../api/queries';
+import { useClientUsers } from '../api/client-users';
+import { useConnectInfo, useGroups, useOnboarding, useRefresh, useStreams } from '../api/queries';
 import type { Onboarding } from '../api/types';
 import { clock, dateTime, span } from '../lib/format';
 import { nextStep, type Step, STEPS, stepsDone } from '../lib/onboarding';
@@ -184,8 +185,7 @@ export function GetStartedPage() {
 function StepBody({ step, state, account, next, onIssued }: { step: Step; state: Onboarding; account: string; next: Step | null; onIssued: (issued: Issued) => void }) {
   const { zone } = usePrefs();
   const info = useConnectInfo(account);
-  const users = useUsers(account);
-  const newest = [...(users.data?.data ?? [])].filter((user) => user.state === 'active').sort((a, b) => (b.last_issued_at ?? '').localeCompare(a.last_issued_at ?? ''))[0];
+  const [newest] = useClientUsers(account);
   const name = newest?.name ?? 'first-app';
   const url = info.data?.client_urls[0] ?? '';
 
