@@ -1,13 +1,13 @@
 package io.penstock.controlplane.plan;
 
 import io.penstock.controlplane.billing.Billing;
-import io.penstock.controlplane.mail.Mailboxes;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Principal;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.PersistentMacs;
+import io.penstock.support.mail.Mailboxes;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import java.util.HexFormat;

@@ -1,10 +1,10 @@
 package io.penstock.controlplane.signup;
 
-import io.penstock.controlplane.mail.Mailboxes;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.PersistentMacs;
+import io.penstock.support.mail.Mailboxes;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;

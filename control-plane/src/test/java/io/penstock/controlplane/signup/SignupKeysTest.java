@@ -2,7 +2,7 @@ package io.penstock.controlplane.signup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.controlplane.mail.Mailboxes;
+import io.penstock.support.mail.Mailboxes;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 

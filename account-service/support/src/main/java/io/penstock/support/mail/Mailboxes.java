@@ -1,4 +1,4 @@
-package io.penstock.controlplane.mail;
+package io.penstock.support.mail;
 
 import java.net.IDN;
 import java.text.Normalizer;

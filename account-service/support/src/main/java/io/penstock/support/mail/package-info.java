@@ -1,0 +1,2 @@
+/** Rules for e-mail addresses that the services share. */
+package io.penstock.support.mail;
