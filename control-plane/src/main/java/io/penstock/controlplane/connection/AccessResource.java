@@ -10,6 +10,7 @@ import io.penstock.controlplane.account.Accounts;
 import io.penstock.controlplane.credential.UserKeys;
 import io.penstock.controlplane.group.GroupEntity;
 import io.penstock.controlplane.group.GroupRepository;
+import io.penstock.controlplane.group.GroupScopes;
 import io.penstock.controlplane.group.PermissionSet;
 import io.penstock.controlplane.group.ScopeTemplate;
 import io.penstock.controlplane.problem.ErrorCode;
@@ -46,6 +47,7 @@ public class AccessResource {
     private final AccountRepository accounts;
     private final Accounts templates;
     private final AccountViews views;
+    private final GroupScopes scopes;
     private final NodeQuestions nodes;
 
     AccessResource(
@@ -56,6 +58,7 @@ public class AccessResource {
             AccountRepository accounts,
             Accounts templates,
             AccountViews views,
+            GroupScopes scopes,
             NodeQuestions nodes) {
         this.request = request;
         this.tenancy = tenancy;
@@ -64,6 +67,7 @@ public class AccessResource {
         this.accounts = accounts;
         this.templates = templates;
         this.views = views;
+        this.scopes = scopes;
         this.nodes = nodes;
     }
 
@@ -153,7 +157,7 @@ public class AccessResource {
                 .put("queue", queue.isEmpty() ? null : queue);
     }
 
-    private static AccessRule rule(Facts facts, String action, JsonNode verdict) {
+    private AccessRule rule(Facts facts, String action, JsonNode verdict) {
         String written = verdict.path("template").asText();
         boolean denies = "deny_rule".equals(verdict.path("reason").asText());
         Predicate<ScopeTemplate> holds = template -> {
@@ -166,7 +170,7 @@ public class AccessResource {
         String source;
         if (!holds.test(template) && written.startsWith("$SYS.")) {
             source = "service";
-        } else if (!holds.test(template) && holds.test(template.compiled())) {
+        } else if (!holds.test(template) && holds.test(scopes.compiled(template))) {
             source = "preset";
         } else {
             source = facts.template().hasPermissions() ? "signing_key_group" : "default_permissions";

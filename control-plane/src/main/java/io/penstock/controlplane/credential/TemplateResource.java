@@ -1,6 +1,7 @@
 package io.penstock.controlplane.credential;
 
 import io.penstock.controlplane.account.AccountRepository;
+import io.penstock.controlplane.group.GroupScopes;
 import io.penstock.controlplane.group.PermissionSet;
 import io.penstock.controlplane.group.ScopeTemplate;
 import io.penstock.controlplane.group.TemplateCheck;
@@ -25,14 +26,16 @@ public class TemplateResource {
     private final Tenancy tenancy;
     private final AccountRepository accounts;
     private final TemplateCheck check;
+    private final GroupScopes scopes;
     private final Bodies bodies;
 
     TemplateResource(
-            RequestInfo request, Tenancy tenancy, AccountRepository accounts, TemplateCheck check, Bodies bodies) {
+            RequestInfo request, Tenancy tenancy, AccountRepository accounts, TemplateCheck check, GroupScopes scopes, Bodies bodies) {
         this.request = request;
         this.tenancy = tenancy;
         this.accounts = accounts;
         this.check = check;
+        this.scopes = scopes;
         this.bodies = bodies;
     }
 
@@ -43,7 +46,7 @@ public class TemplateResource {
         tenancy.onResource(request.principal(), account, scope -> accounts.get(scope, account));
         ScopeTemplate template = bodies.read(body, ScopeTemplate.class);
         check.validate(template);
-        ScopeTemplate compiled = template.compiled();
+        ScopeTemplate compiled = scopes.compiled(template);
         return new PermissionSet(compiled.publish(), compiled.subscribe(), compiled.responses());
     }
 }

@@ -4,16 +4,26 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.group.ScopeTemplate.SubjectPermission;
+import io.penstock.controlplane.region.Regions;
 import io.penstock.controlplane.web.Durations;
-import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.List;
 
 /** Turns a group's template into the one account-service signs: `$SYS` closed, durations in seconds, every field there. */
 @Singleton
 public class GroupScopes {
-    @Inject
-    ObjectMapper json;
+    private final ObjectMapper json;
+    private final Regions regions;
+
+    GroupScopes(ObjectMapper json, Regions regions) {
+        this.json = json;
+        this.regions = regions;
+    }
+
+    /** The template with the subjects of its presets, as the broker gets them. */
+    public ScopeTemplate compiled(ScopeTemplate template) {
+        return template.compiled(regions.domain());
+    }
 
     /** Default permissions of an account, closed like a template. */
     public ObjectNode permissions(PermissionSet given) {
@@ -28,7 +38,7 @@ public class GroupScopes {
     }
 
     public ObjectNode forBroker(ScopeTemplate given) {
-        ScopeTemplate template = given.compiled();
+        ScopeTemplate template = compiled(given);
         ObjectNode out = json.createObjectNode();
         out.set("publish", permission(template.publish(), true));
         out.set("subscribe", permission(template.subscribe(), false));
@@ -74,7 +84,8 @@ public class GroupScopes {
                 allow.add(ScopeTemplate.OWN_INFO);
             }
         } else {
-            deny.add("$SYS.>");
+            // Clients may hear their account's events, but may not answer in the broker's place.
+            deny.add("$SYS.REQ.>").add("$SYS._INBOX.>").add("$SYS.DEBUG.>");
         }
         out.set("allow", allow);
         out.set("deny", deny);

@@ -8,7 +8,22 @@ final class PresetSubjects {
     static final String INBOX = "_INBOX.>";
     private static final String API = "$JS.API.";
 
+    /** Where a service of the clients' "micro" framework is discovered. */
+    private static final String DISCOVERY = "$SRV.>";
+
     private PresetSubjects() {}
+
+    /** The same requests from a client that names the JetStream domain. A wildcard would open edge sites' domains too. */
+    static List<String> publishInDomain(Preset preset, String domain) {
+        if (preset.kind().takesSubjects()) {
+            return List.of();
+        }
+        return publish(preset).stream()
+                .filter(subject -> subject.startsWith(API) || subject.startsWith("$KV."))
+                .map(subject -> subject.startsWith(API) ? subject.substring(API.length()) : subject)
+                .map(request -> "$JS." + domain + ".API." + request)
+                .toList();
+    }
 
     static List<String> publish(Preset preset) {
         String kv = "KV_" + preset.bucket();
@@ -28,8 +43,11 @@ final class PresetSubjects {
     }
 
     static List<String> subscribe(Preset preset) {
-        boolean listens = preset.kind() == Preset.Kind.SUBSCRIBE || preset.kind() == Preset.Kind.RESPOND;
-        return listens ? preset.subjects() : List.of(INBOX);
+        return switch (preset.kind()) {
+            case SUBSCRIBE -> preset.subjects();
+            case RESPOND -> with(preset.subjects(), DISCOVERY);
+            default -> List.of(INBOX);
+        };
     }
 
     /** Acks and flow control have a short form and one with domain and account. The token counts keep the two apart. */
@@ -37,6 +55,8 @@ final class PresetSubjects {
         String both = stream + "." + consumer;
         return List.of(
                 API + "INFO",
+                // Clients find the stream of a subject with it.
+                API + "STREAM.NAMES",
                 API + "STREAM.INFO." + stream,
                 API + "CONSUMER.INFO." + both,
                 API + "CONSUMER.MSG.NEXT." + both,
@@ -54,9 +74,7 @@ final class PresetSubjects {
                 API + "CONSUMER.DURABLE.CREATE." + stream + ".*",
                 API + "CONSUMER.DELETE." + stream + ".*",
                 API + "CONSUMER.NAMES." + stream,
-                API + "CONSUMER.LIST." + stream,
-                // Older client APIs find the stream of a subject with it.
-                API + "STREAM.NAMES");
+                API + "CONSUMER.LIST." + stream);
     }
 
     /** Watching, listing and downloading use ordered consumers. */

@@ -2,6 +2,7 @@ package io.penstock.controlplane.group;
 
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** What users of a signing-key group may do. Null fields take the open default of {@link #everything}. */
@@ -59,6 +60,11 @@ public record ScopeTemplate(
 
     /** The same rights without presets: their subjects are added to the allow lists, which then are never empty. */
     public ScopeTemplate compiled() {
+        return compiled(Optional.empty());
+    }
+
+    /** As {@link #compiled()}, with the subjects for clients that name the service's JetStream domain. */
+    public ScopeTemplate compiled(Optional<String> domain) {
         ScopeTemplate own = withDefaults();
         if (own.presets().isEmpty()) {
             return own;
@@ -67,6 +73,7 @@ public record ScopeTemplate(
         Set<String> subscribing = new LinkedHashSet<>(own.subscribe().allow());
         for (Preset preset : own.presets()) {
             publishing.addAll(PresetSubjects.publish(preset));
+            domain.ifPresent(name -> publishing.addAll(PresetSubjects.publishInDomain(preset, name)));
             subscribing.addAll(PresetSubjects.subscribe(preset));
         }
         publishing.add(OWN_INFO);

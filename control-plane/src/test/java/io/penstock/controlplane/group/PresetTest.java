@@ -12,6 +12,7 @@ import io.penstock.controlplane.web.SubjectPatterns;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +40,23 @@ class PresetTest {
                         "$JS.API.CONSUMER.DELETE.ORDERS.billing",
                         "$JS.API.STREAM.PURGE.ORDERS"))
                 .noneMatch(subject -> mayPublish(worker, subject));
+    }
+
+    @Test
+    void aServiceCanBeDiscoveredAndAConsumerFindsItsStream() {
+        ScopeTemplate service = template(new Preset(Kind.RESPOND, List.of("svc.>"), null, null, null));
+        assertThat(service.compiled().subscribe().allow()).containsExactly("svc.>", "$SRV.>");
+        assertThat(mayPublish(template(new Preset(Kind.CONSUME, null, "S", "w", null)), "$JS.API.STREAM.NAMES"))
+                .isTrue();
+    }
+
+    @Test
+    void aClientMayNameTheServicesDomainAndNoOther() {
+        ScopeTemplate writer = template(new Preset(Kind.WRITE_KV, null, null, null, "b"));
+        assertThat(List.of("$JS.hub.API.STREAM.INFO.KV_b", "$JS.hub.API.$KV.b.key"))
+                .allMatch(subject -> mayPublish(writer, subject));
+        assertThat(List.of("$JS.edge.API.$KV.b.key", "$JS.hub.API.$KV.c.key", "$JS.hub.API.STREAM.DELETE.KV_b"))
+                .noneMatch(subject -> mayPublish(writer, subject));
     }
 
     @Test
@@ -94,7 +112,7 @@ class PresetTest {
     }
 
     private static boolean mayPublish(ScopeTemplate template, String subject) {
-        return template.compiled().publish().allow().stream()
+        return template.compiled(Optional.of("hub")).publish().allow().stream()
                 .anyMatch(allowed -> SubjectPatterns.isWithin(subject, allowed));
     }
 
