@@ -76,7 +76,7 @@ test('publishing and requests reach clients with headers and bytes, and never th
     callback: (_, message) => void message.respond(message.data, { headers: message.headers ?? headers() }),
   });
   await client.flush();
-  const message = { subject: 'echo', headers: { Trace: ['a', 'b'] }, payload: 'AP8Q', encoding: 'base64' };
+  const message = { subject: 'echo', headers: { Trace: ['a', 'Köln 東京'] }, payload: 'AP8Q', encoding: 'base64' };
   await expect
     .poll(async () => json(await program.post('/messages/actions/request', message)))
     .toMatchObject({

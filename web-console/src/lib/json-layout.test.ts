@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { layOutJson } from './json-layout';
+import { layOutJson, withLetters } from './json-layout';
 import { lineEnd } from './kv';
 
 it('keeps digits, escapes, repeated keys and the order of keys', () => {
@@ -15,6 +15,12 @@ it('keeps digits, escapes, repeated keys and the order of keys', () => {
     '  "a": []',
     '}',
   ]);
+});
+
+it('shows escaped letters, and keeps escapes that would mislead', () => {
+  expect(withLetters('"M\\u00fcller \\uD83D\\ude00"')).toBe('"Müller 😀"');
+  const kept = '"\\\\u00fc \\u0022 \\u005c \\u000a \\u202e \\u00a0 \\ud83d"';
+  expect(withLetters(kept)).toBe(kept);
 });
 
 it('indents any value as JSON.stringify does, from any indentation', () => {

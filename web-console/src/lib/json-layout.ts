@@ -8,6 +8,14 @@ function endOfString(text: string, start: number): number {
   return at + 1;
 }
 
+/** For reading: shows `\u00fc` as ü. Escapes of quotes, backslashes and invisible characters stay. */
+export function withLetters(json: string): string {
+  return json.replace(/\\\\|\\u[dD][89abAB][\da-fA-F]{2}\\u[\da-fA-F]{4}|\\u[\da-fA-F]{4}/g, (escape) => {
+    const letter = JSON.parse(`"${escape}"`) as string;
+    return /["\\\p{C}\p{Z}]/u.test(letter) ? escape : letter;
+  });
+}
+
 /**
  * Indents JSON by changing only the white space between its tokens, so numbers, escapes, repeated keys and the order
  * of keys stay as they were written. Null for text that is not JSON.

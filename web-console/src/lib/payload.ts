@@ -1,5 +1,5 @@
 import type { Message } from '../api/types';
-import { layOutJson } from './json-layout';
+import { layOutJson, withLetters } from './json-layout';
 
 export type PayloadView = 'JSON' | 'Text' | 'Hex' | 'Binary';
 
@@ -50,7 +50,10 @@ export function toBase64(data: Uint8Array): string {
 
 /** What fits in a row of the list. */
 export function preview(payload: Message['payload']): string {
-  if (payload.encoding === 'utf8') return payload.data.slice(0, 1000).replace(/\s+/g, ' ').slice(0, 120);
+  if (payload.encoding === 'utf8') {
+    const start = payload.data.slice(0, 1000).replace(/\s+/g, ' ');
+    return (/^ ?[[{"]/.test(start) ? withLetters(start) : start).slice(0, 120);
+  }
   return hexDump(payloadBytes(payload).subarray(0, 16)).slice(8, 55).trim();
 }
 

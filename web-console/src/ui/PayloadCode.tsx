@@ -1,5 +1,6 @@
-import { useState } from 'react';
+import { useMemo, useState } from 'react';
 import { count } from '../lib/format';
+import { withLetters } from '../lib/json-layout';
 import { Button } from './Button';
 import { Code } from './Code';
 
@@ -7,8 +8,9 @@ import { Code } from './Code';
 const FIRST_SHOWN = 65_536;
 
 /** A payload or value of any length. A long one shows its start and says so, and all of it on request. */
-export function PayloadCode({ text, json, label }: { text: string; json: boolean; label: string }) {
+export function PayloadCode({ text: raw, json, label }: { text: string; json: boolean; label: string }) {
   const [all, setAll] = useState(false);
+  const text = useMemo(() => (json ? withLetters(raw) : raw), [json, raw]);
   const language = json ? 'json' : 'text';
   if (text.length <= FIRST_SHOWN)
     return <Code text={text === '' ? '(empty)' : text} language={language} label={label} />;

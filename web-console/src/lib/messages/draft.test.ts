@@ -18,7 +18,8 @@ it('names what cannot be sent', () => {
   expect(problem({ payload: '1 2', notation: 'Hex' })).toMatch(/two digits/);
   expect(problem({ payload: '%', notation: 'Base64' })).toMatch(/not base64/);
   expect(problem({ headers: 'A: 1\nB' })).toMatch(/Line 2/);
-  expect(problem({ headers: 'City: Köln' })).toMatch(/City/);
+  expect(problem({ headers: 'City: a\0' })).toMatch(/City/);
+  expect(sent({ headers: 'City: Köln' })?.headers).toEqual({ City: ['Köln'] });
   expect(problem({ subject: 'a.*' })).toBeDefined();
 });
 

@@ -42,9 +42,9 @@ export function readHeaders(text: string): Reading<Record<string, string[]>> {
   const headers = new Map<string, string[]>();
   for (const [at, line] of text.split(/\r?\n/).entries()) {
     if (line.trim() === '') continue;
-    const [, name, given] = /^\s*([!-9;-~]+)\s*:(.*)$/.exec(line) ?? [];
+    const [, name, given] = /^\s*([!-9;-~]+)\s*:(.*)$/s.exec(line) ?? [];
     if (name === undefined || given === undefined) return wrong(`Line ${at + 1} is not of the form Name: value.`);
-    if (!/^[\t -~]*$/.test(given)) return wrong(`The value of ${name} holds a character that is not ASCII.`);
+    if (/[^\t -~\x80-\uffff]/.test(given)) return wrong(`The value of ${name} holds a control character.`);
     headers.set(name, [...(headers.get(name) ?? []), given.trim()]);
   }
   return value(Object.fromEntries(headers));

@@ -113,8 +113,9 @@ public class NatsBroker implements Broker {
 
     @Override
     public Reply request(String accountId, String subject, Map<String, String> headers, byte[] payload) {
-        Headers sent = new Headers();
-        headers.forEach((name, value) -> sent.add(name, value));
+        Map<String, List<String>> values = new LinkedHashMap<>();
+        headers.forEach((name, value) -> values.put(name, List.of(value)));
+        Headers sent = new Utf8Headers(values);
         long size = payload.length + (sent.isEmpty() ? 0L : sent.serializedLength());
         for (int attempt = 1; ; attempt++) {
             try (SharedConnection shared = connectionFor(accountId, size)) {

@@ -93,9 +93,7 @@ class NatsMessaging implements Messaging {
     }
 
     private static Headers headers(Outgoing message) {
-        Headers headers = new Headers();
-        message.headers().forEach((name, values) -> headers.add(name, values));
-        return headers;
+        return new Utf8Headers(message.headers());
     }
 
     private static long size(Outgoing message, Headers headers) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.penstock.controlplane.account.AccountAccess;
 import io.penstock.controlplane.account.AccountViews;
 import io.penstock.controlplane.audit.BrokerAudit;
+import io.penstock.controlplane.broker.HeaderText;
 import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.broker.Messaging;
 import io.penstock.controlplane.broker.RawMessage;
@@ -25,14 +26,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 
 /** Sends a caller's message and audits it without its payload. */
 @ApplicationScoped
 class Publisher {
-    private static final Pattern HEADER_NAME = Pattern.compile("[!-9;-~]+");
-    private static final Pattern HEADER_VALUE = Pattern.compile("[\t -~]*");
-
     private final AccountAccess access;
     private final AccountViews accounts;
     private final Messaging messaging;
@@ -66,15 +63,11 @@ class Publisher {
     }
 
     private static void checkHeader(String name, List<String> values) {
-        if (!HEADER_NAME.matcher(name).matches()) {
+        if (!HeaderText.isName(name)) {
             throw invalidHeaders("a name consists of ASCII characters other than spaces and colons");
         }
-        if (values == null
-                || values.isEmpty()
-                || values.stream()
-                        .anyMatch(value ->
-                                value == null || !HEADER_VALUE.matcher(value).matches())) {
-            throw invalidHeaders(name + " needs one or more values of printable ASCII characters");
+        if (values == null || values.isEmpty() || !values.stream().allMatch(HeaderText::isValue)) {
+            throw invalidHeaders(name + " needs one or more values without line breaks or control characters");
         }
         if (name.equalsIgnoreCase("Nats-Trace-Dest")) {
             throw invalidHeaders("tracing with Nats-Trace-Dest needs a NATS client");

@@ -1,11 +1,13 @@
 package io.penstock.controlplane.schedule;
 
+import io.penstock.controlplane.broker.HeaderText;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.stream.Messages;
 import io.penstock.controlplane.stream.Publishing;
 import io.penstock.controlplane.stream.StreamAccess;
 import io.penstock.controlplane.web.Durations;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,7 +65,7 @@ final class ScheduleForm {
         }
         if (form.headers() != null) {
             form.headers()
-                    .forEach((name, value) -> headers.put(ownHeader(name), ascii("headers", value, LONGEST_HEADER)));
+                    .forEach((name, value) -> headers.put(ownHeader(name), ownValue(value)));
         }
         return new Draft(
                 form.subject(),
@@ -115,7 +117,13 @@ final class ScheduleForm {
         return name;
     }
 
-    /** The client library sends only ASCII in a header. */
+    private static String ownValue(String text) {
+        if (!HeaderText.isValue(text) || text.getBytes(StandardCharsets.UTF_8).length > LONGEST_HEADER) {
+            throw invalid("headers", "pattern", "at most " + LONGEST_HEADER + " bytes, without control characters");
+        }
+        return text;
+    }
+
     private static String ascii(String field, String text, int longest) {
         if (text == null || text.length() > longest || !text.chars().allMatch(c -> c >= ' ' && c <= '~')) {
             throw invalid(field, "pattern", "at most " + longest + " printable ASCII characters");
