@@ -51,10 +51,10 @@ public final class AuditChain {
         text.append('\n').append(value.length()).append(':').append(value);
     }
 
-    /** The first event, in order of `seq`, that does not fit; empty when the chain is whole. */
-    public static Optional<AuditEntity> firstBroken(List<AuditEntity> inOrder) {
-        String previous = GENESIS;
-        long seq = 1;
+    /** The first event that does not continue the chain after this number and hash; empty when all do. */
+    static Optional<AuditEntity> firstBroken(long afterSeq, String afterHash, List<AuditEntity> inOrder) {
+        String previous = afterHash;
+        long seq = afterSeq + 1;
         for (AuditEntity event : inOrder) {
             if (event.seq != seq++ || !event.hash.equals(hash(previous, event))) {
                 return Optional.of(event);

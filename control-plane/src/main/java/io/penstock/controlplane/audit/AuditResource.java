@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Permission;
+import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Paging;
@@ -16,12 +17,15 @@ import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The audit log of an organisation. */
@@ -29,6 +33,8 @@ import java.util.Set;
 @Produces("application/json")
 @RunOnVirtualThread
 public class AuditResource {
+    private static final int MAX_VERIFIED_EVENTS = 1_000;
+
     private static final Set<String> PARAMETERS = Set.of(
             "page[size]", "page[after]", "filter[action]", "filter[resource]", "filter[time][gte]", "filter[time][lt]");
 
@@ -88,6 +94,39 @@ public class AuditResource {
                     .list();
             return paging.page(window, rows, row -> row.id, this::view);
         });
+    }
+
+    /** One part of the chain. {@code verified} counts the intact events from the first, and {@code hash} is the last one's. */
+    public record AuditVerification(long verified, String hash, boolean more, String brokenEventId) {}
+
+    @GET
+    @Path("/verification")
+    @Requires(Permission.AUDIT_READ)
+    public AuditVerification verify(@PathParam("org") String org, @QueryParam("after") String after) {
+        if (after != null && !after.matches("\\d{1,18}")) {
+            throw ProblemException.invalidQuery("after", "must be `verified` of an earlier answer");
+        }
+        long start = after == null ? 0 : Long.parseLong(after);
+        return tenancy.onOrganization(request.principal(), org, scope -> {
+            String previous = start == 0 ? AuditChain.GENESIS : hashAt(scope, start);
+            List<AuditEntity> rows = events.find("orgId = ?1 and seq > ?2 order by seq", scope.orgId(), start)
+                    .page(0, MAX_VERIFIED_EVENTS)
+                    .list();
+            Optional<AuditEntity> broken = AuditChain.firstBroken(start, previous, rows);
+            int intact = broken.map(rows::indexOf).orElse(rows.size());
+            return new AuditVerification(
+                    start + intact,
+                    intact == 0 ? previous : rows.get(intact - 1).hash,
+                    intact == MAX_VERIFIED_EVENTS,
+                    broken.map(event -> event.id).orElse(null));
+        });
+    }
+
+    private String hashAt(Scope scope, long seq) {
+        return events.find("orgId = ?1 and seq = ?2", scope.orgId(), seq)
+                .firstResultOptional()
+                .orElseThrow(() -> ProblemException.invalidQuery("after", "the log has no event number " + seq))
+                .hash;
     }
 
     private static void equal(

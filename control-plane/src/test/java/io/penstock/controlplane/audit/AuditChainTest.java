@@ -10,21 +10,21 @@ import org.junit.jupiter.api.Test;
 class AuditChainTest {
     @Test
     void everyChangeOfTheChainIsFound() {
-        assertThat(AuditChain.firstBroken(chain())).isEmpty();
+        assertThat(AuditChain.firstBroken(0, AuditChain.GENESIS, chain())).isEmpty();
 
         List<AuditEntity> changed = chain();
         changed.get(2).details = "{\"name\":\"forged\"}";
-        assertThat(AuditChain.firstBroken(changed)).contains(changed.get(2));
+        assertThat(AuditChain.firstBroken(0, AuditChain.GENESIS, changed)).contains(changed.get(2));
 
         List<AuditEntity> dropped = chain();
         dropped.remove(1);
-        assertThat(AuditChain.firstBroken(dropped)).contains(dropped.get(1));
+        assertThat(AuditChain.firstBroken(0, AuditChain.GENESIS, dropped)).contains(dropped.get(1));
 
         List<AuditEntity> swapped = chain();
         String actor = swapped.get(3).actorId;
         swapped.get(3).actorId = swapped.get(3).actorName;
         swapped.get(3).actorName = actor;
-        assertThat(AuditChain.firstBroken(swapped)).contains(swapped.get(3));
+        assertThat(AuditChain.firstBroken(0, AuditChain.GENESIS, swapped)).contains(swapped.get(3));
     }
 
     private static List<AuditEntity> chain() {
