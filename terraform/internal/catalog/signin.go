@@ -41,6 +41,8 @@ var SSO = &engine.Kind{
 		{Name: "client_secret_wo", Field: "client_secret", Type: kind.String, Mode: kind.Required, WriteOnly: true, Sensitive: true,
 			Doc: "Secret of the client, never kept in plan or state (Terraform 1.11). It is sent when `issuer`, `client_id` or its version changes"},
 		{Name: "client_secret_wo_version", Type: kind.Int, Mode: kind.Optional, Local: true, Doc: "Raise it to write client_secret_wo again"},
+		{Name: "required_domain", Type: kind.String, Mode: kind.Follow, Restricts: true, Normalize: bareDomain,
+			Doc: "Admits only identities of this Google Workspace domain (the claim `hd`). A new one ends the provider's sessions"},
 		computed("redirect_uri", kind.String, "Register it at the provider"),
 		computed("sign_in_url", kind.String, "Where members start to sign in through the provider"),
 		timeouts(),
@@ -76,6 +78,10 @@ var SignInPolicy = &engine.Kind{
 func bareIssuer(issuer string) string {
 	address := strings.TrimSuffix(strings.TrimSpace(issuer), "/")
 	return strings.TrimSuffix(strings.TrimSuffix(address, "/.well-known/openid-configuration"), "/")
+}
+
+func bareDomain(domain string) string {
+	return strings.TrimPrefix(strings.ToLower(strings.TrimSpace(domain)), "@")
 }
 
 // fetchSSO reports a missing provider as gone; the API answers 200 for it.
@@ -119,6 +125,10 @@ func changeSSO(ctx context.Context, env *engine.Env, k *engine.Kind, state, plan
 		return nil, err
 	}
 	maps.Copy(whole, patch)
+	if domain, changed := patch["required_domain"]; changed && domain == nil {
+		// The API keeps the domain for null.
+		whole["required_domain"] = ""
+	}
 	return putWhole(ctx, env, k, plan, whole, etag)
 }
 

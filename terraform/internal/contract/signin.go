@@ -12,7 +12,7 @@ const (
 )
 
 func (s *Server) seedSignIn() {
-	s.put(SSOPath, &record{schema: "Sso", version: 1, body: map[string]any{"configured": false, "issuer": nil, "client_id": nil,
+	s.put(SSOPath, &record{schema: "Sso", version: 1, body: map[string]any{"configured": false, "issuer": nil, "client_id": nil, "required_domain": nil,
 		"redirect_uri": "https://id.example.com/endpoint", "sign_in_url": "https://console.example.com/sso/" + OrganizationID, "etag": `"v1"`}})
 	s.put(SignInPolicyPath, &record{schema: "SignInPolicy", version: 1, body: map[string]any{"require_sso": false, "require_second_factor": false, "etag": `"v1"`}})
 }
@@ -46,6 +46,11 @@ func (s *Server) changeSSO(x *exchange) (int, map[string]any) {
 	}
 	if issuer != nil && x.body["client_secret"] == nil && (issuer != found.body["issuer"] || x.body["client_id"] != found.body["client_id"]) {
 		return 422, s.problem(422, "validation_failed", "A new issuer or client needs its secret.")
+	}
+	if domain := x.body["required_domain"]; domain == "" {
+		found.body["required_domain"] = nil
+	} else if domain != nil || issuer != found.body["issuer"] {
+		found.body["required_domain"] = domain
 	}
 	found.body["configured"], found.body["issuer"], found.body["client_id"] = issuer != nil, issuer, x.body["client_id"]
 	s.bump(found)

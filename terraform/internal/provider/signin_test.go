@@ -53,6 +53,18 @@ func TestSSOSendsItsSecretOnlyWithChangesAndIgnoresSpelling(t *testing.T) {
 	}
 }
 
+func TestSSOLiftsTheDomainWhenItsLineIsDeleted(t *testing.T) {
+	f := serve(t)
+	const issuer = "https://accounts.example.com"
+	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+		{Config: f.with(strings.Replace(sso, "}", "required_domain = \"example.com\"\n}", 1), issuer, "a", "hush", 1)},
+		{Config: f.with(sso, issuer, "a", "hush", 1)},
+	}})
+	if got := f.sent("PUT", "/sso", "required_domain"); got != `["example.com",""]` {
+		t.Errorf("the domains sent are %s", got)
+	}
+}
+
 func TestSSODoesNotOverwriteAnotherIssuer(t *testing.T) {
 	f := serve(t)
 	f.Change(contract.SSOPath, map[string]any{"configured": true, "issuer": "https://old.example.com", "client_id": "a"})

@@ -6,6 +6,8 @@ import com.eatthepath.otp.TimeBasedOneTimePasswordGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.io.BaseEncoding;
 import com.sun.net.httpserver.HttpServer;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Contract;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -188,6 +191,7 @@ class SignInTest extends ApiTest {
         assertThat(owner.get("/v1/me").text("staff")).isEqualTo("true");
         assertThat(bySso.get("/v1/me").text("staff")).isEqualTo("false");
         for (String path : List.of(
+                "/v1/me/actions/change-password", "/v1/me/actions/change-email", "/v1/me/actions/confirm-email",
                 "/v1/orgs", "/v1/me/actions/delete", "/v1/invitations/accept", FACTOR + "start", FACTOR + "remove")) {
             assertThat(bySso.post(path, Map.of()).code()).as(path).isEqualTo("permission_denied");
         }
@@ -246,6 +250,47 @@ class SignInTest extends ApiTest {
         }
         assertThat(bean(TestingIdentityBroker.class).provider(tenant.org()).tokenUrl())
                 .isEqualTo(issuer + "/token");
+    }
+
+    @Test
+    void noOtherChangeGetsInWhileTheProviderIsChanged() {
+        TestingIdentityBroker keycloak = bean(TestingIdentityBroker.class);
+        putSso(owner, issuer("/a"));
+        List<Answer> meanwhile = new CopyOnWriteArrayList<>();
+        keycloak.duringNextPut(tenant.org(), () -> meanwhile.addAll(
+                List.of(putSso(owner, issuer("/c")), owner.delete(org + "/sso"), policy(owner, true, false))));
+        assertThat(putSso(owner.anotherSession(tenant.org()), issuer("/b")).text("issuer")).isEqualTo(issuer("/b"));
+        assertThat(meanwhile).extracting(Answer::code).containsOnly("operation_in_progress");
+        assertThat(keycloak.provider(tenant.org()).issuer()).isEqualTo(issuer("/b"));
+    }
+
+    @Test
+    void aFailedChangeOfIssuerAdmitsNobodyAndCanBeRepeated() {
+        String etag = putSso(owner, issuer("/a")).text("etag");
+        bean(TestingIdentityBroker.class).duringNextPut(tenant.org(), () -> {
+            throw ProblemException.of(ErrorCode.UNAVAILABLE, "The answer was lost.");
+        });
+        assertThat(putSso(owner, issuer("/b")).status()).isEqualTo(503);
+        assertThat(owner.anotherSession(tenant.org()).get(org).code()).isEqualTo("sso_required");
+        assertThat(owner.get(org + "/sso").text("etag")).isEqualTo(etag);
+        assertThat(putSso(owner, issuer("/b")).status()).isEqualTo(200);
+    }
+
+    @Test
+    void aRequiredDomainStaysUntilItIsLifted() {
+        putSso(owner, issuer("/a"));
+        assertThat(putDomain(owner, " @Example.COM ").text("required_domain")).isEqualTo("example.com");
+        assertThat(putSso(owner, issuer("/a")).text("required_domain")).isEqualTo("example.com");
+        assertThat(List.of(".*", "a.com, b.com", "ada@a.com", "@")).allMatch(typed -> putDomain(owner, typed).status() == 422);
+        ApiClient bySso = owner.anotherSession(tenant.org());
+        policy(bySso, true, false);
+        assertThat(putDomain(bySso, "other.com").code()).isEqualTo("has_dependents");
+        assertThat(putDomain(bySso, "").body().path("required_domain").isNull()).isTrue();
+    }
+
+    private Answer putDomain(ApiClient api, String domain) {
+        Map<String, String> body = Map.of("issuer", issuer("/a"), "client_id", "penstock", "required_domain", domain);
+        return api.call("PUT", org + "/sso", body, Map.of());
     }
 
     private String issuer(String path) {

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.eclipse.microprofile.faulttolerance.Timeout;
 import org.jboss.logging.Logger;
@@ -30,6 +31,7 @@ public class KeycloakBroker implements IdentityBroker {
     /** Made by {@code realm apply}. It links only after the person's password, and creates no user. */
     private static final String LINK_FLOW = "penstock-link-by-password";
 
+    private static final String DOMAIN_PATTERN = "claimFilterValue";
     private static final int PAGE = 100;
 
     private final Keycloak keycloak;
@@ -41,7 +43,7 @@ public class KeycloakBroker implements IdentityBroker {
     }
 
     @Override
-    public void put(String orgId, Provider provider, String clientId, String secret) {
+    public void put(String orgId, Provider provider, String clientId, String secret, String domain) {
         try {
             Optional<IdentityProviderRepresentation> same =
                     find(orgId).filter(one -> provider.issuer().equals(setting(one, "issuer")));
@@ -53,7 +55,16 @@ public class KeycloakBroker implements IdentityBroker {
             }
             // Keycloak shows the secret masked, and keeps it when it gets the mask back.
             IdentityProviderRepresentation wanted = describe(orgId, provider, clientId, secret == null ? kept : secret);
+            if (domain != null) {
+                wanted.getConfig().put("filteredByClaim", "true");
+                wanted.getConfig().put("claimFilterName", "hd");
+                wanted.getConfig().put(DOMAIN_PATTERN, "(?i)" + Pattern.quote(domain));
+            }
             if (same.isPresent()) {
+                if (domain != null && !setting(wanted, DOMAIN_PATTERN).equals(setting(same.get(), DOMAIN_PATTERN))) {
+                    // A person has one link, so one to a private identity would keep the company's out.
+                    removeLinks(orgId);
+                }
                 wanted.setInternalId(same.get().getInternalId());
                 providers().get(orgId).update(wanted);
             } else {

@@ -66,7 +66,9 @@ public class SignInPolicyResource {
     public Response put(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, byte[] body) {
         SignInPolicyPut form = bodies.read(body, SignInPolicyPut.class);
         return Etags.answer(tenancy.onOrganization(request.principal(), org, scope -> {
-            SignInRules present = settings.lock(scope).rules();
+            SignInSettings.Row row = settings.lock(scope);
+            row.refuseWhileLeased();
+            SignInRules present = row.rules();
             Etags.check(ifMatch, view(present).etag());
             SignInRules wanted =
                     new SignInRules(org, present.ssoSince(), form.requireSso(), form.requireSecondFactor());

@@ -28,11 +28,13 @@ import java.net.URI;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
-/** An organisation's identity provider. Keycloak is changed outside of transactions; a repeated call mends a failed one. */
+/** An organisation's identity provider. Keycloak is changed outside of transactions, under a lease; a repeated call mends a failed one. */
 @Path("/v1/orgs/{org}/sso")
 @Produces("application/json")
 @RunOnVirtualThread
@@ -55,7 +57,7 @@ public class SsoResource {
 
     /** The settings as they are shown. */
     public record Sso(
-            boolean configured, String issuer, String clientId, String redirectUri, String signInUrl, String etag)
+            boolean configured, String issuer, String clientId, String requiredDomain, String redirectUri, String signInUrl, String etag)
             implements Tagged {}
 
     /** The provider to use. */
@@ -70,11 +72,17 @@ public class SsoResource {
             String clientId,
 
             @Size(max = 1000, message = "at most 1,000 characters") @Pattern(regexp = PLAIN, message = NOT_PLAIN)
-            String clientSecret) {
+            String clientSecret,
+
+            @Pattern(regexp = "|[a-z0-9][a-z0-9.-]{0,188}\\.[a-z0-9-]{2,63}", message = "one domain in ASCII, such as example.com")
+            String requiredDomain) {
         public SsoPut {
             issuer = pasted(issuer);
             clientId = pasted(clientId);
             clientSecret = pasted(clientSecret);
+            if (requiredDomain != null) {
+                requiredDomain = Objects.toString(pasted(requiredDomain), "").toLowerCase(Locale.ROOT).replaceFirst("^@(?=.)", "");
+            }
         }
 
         private static String pasted(String text) {
@@ -83,6 +91,9 @@ public class SsoResource {
             return clean.isEmpty() ? null : clean;
         }
     }
+
+    /** A change that has begun. {@code since} is null if it ends the provider's sessions. */
+    private record Begun(Instant lease, String domain, Instant since) {}
 
     SsoResource(
             RequestInfo request,
@@ -119,42 +130,72 @@ public class SsoResource {
     @Consumes("application/json")
     public Response put(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, byte[] body) {
         SsoPut form = bodies.read(body, SsoPut.class);
-        SignInSettings.Row before = tenancy.onOrganization(request.principal(), org, scope -> locked(scope, ifMatch));
+        tenancy.onOrganization(request.principal(), org, scope -> locked(scope, ifMatch));
         Provider provider = discovery.read(form.issuer());
-        boolean sameIssuer = provider.issuer().equals(before.issuer());
-        if (!sameIssuer) {
-            refuseWhileRequired(before);
+        Begun begun = tenancy.onOrganization(
+                request.principal(), org, scope -> begin(scope, locked(scope, ifMatch), provider, form));
+        try {
+            broker.put(org, provider, form.clientId(), form.clientSecret(), begun.domain());
+        } catch (RuntimeException failed) {
+            tenancy.runAs(org, scope -> settings.release(scope, begun.lease()));
+            throw failed;
         }
-        if (form.clientSecret() == null && !(sameIssuer && form.clientId().equals(before.clientId()))) {
+        // The caller's session may have come through the provider that is gone now.
+        return Etags.answer(tenancy.runAs(org, request.principal(), scope -> finish(scope, begun, provider, form)));
+    }
+
+    private Begun begin(Scope scope, SignInSettings.Row row, Provider provider, SsoPut form) {
+        boolean sameIssuer = provider.issuer().equals(row.issuer());
+        // A client that does not know the field must not lift the restriction.
+        String kept = sameIssuer ? row.domain() : null;
+        String domain = form.requiredDomain() == null ? kept : SsoPut.pasted(form.requiredDomain());
+        boolean endsSessions = !sameIssuer || (domain != null && !domain.equals(kept));
+        if (endsSessions) {
+            refuseWhileRequired(row);
+        }
+        if (form.clientSecret() == null && !(sameIssuer && form.clientId().equals(row.clientId()))) {
             throw secretNeeded();
         }
-        broker.put(org, provider, form.clientId(), form.clientSecret());
-        return Etags.answer(tenancy.onOrganization(request.principal(), org, scope -> {
-            SignInSettings.Row row = settings.lock(scope);
-            // A token's auth_time has whole seconds.
-            Instant since = provider.issuer().equals(row.issuer())
-                    ? row.rules().ssoSince()
-                    : clock.instant().truncatedTo(ChronoUnit.SECONDS);
-            settings.saveProvider(scope, provider.issuer(), form.clientId(), since);
-            audit.success(
-                    scope, "sso.updated", path(org), Map.of("issuer", provider.issuer(), "client_id", form.clientId()));
-            return view(scope);
-        }));
+        if (!sameIssuer && row.issuer() != null) {
+            // Keycloak cannot get the former secret back, so a failure from here on leaves no provider.
+            settings.retireProvider(scope);
+            audit.success(scope, "sso.removed", path(scope.orgId()), Map.of("issuer", row.issuer()));
+        }
+        return new Begun(settings.lease(scope), domain, endsSessions ? null : row.rules().ssoSince());
+    }
+
+    private Sso finish(Scope scope, Begun begun, Provider provider, SsoPut form) {
+        if (!settings.release(scope, begun.lease())) {
+            throw ProblemException.of(ErrorCode.STATE_CONFLICT, "Another change overtook this one. Save the provider again.");
+        }
+        // A token's auth_time has whole seconds.
+        Instant since = Objects.requireNonNullElse(begun.since(), clock.instant().truncatedTo(ChronoUnit.SECONDS));
+        settings.saveProvider(scope, provider.issuer(), form.clientId(), begun.domain(), since);
+        audit.success(
+                scope,
+                "sso.updated",
+                path(scope.orgId()),
+                Map.of("issuer", provider.issuer(), "client_id", form.clientId(), "required_domain", Objects.toString(begun.domain(), "")));
+        return view(scope);
     }
 
     @DELETE
     @Requires(Permission.ORGANIZATION_WRITE)
     public Response delete(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch) {
-        tenancy.onOrganization(request.principal(), org, scope -> {
+        Instant lease = tenancy.onOrganization(request.principal(), org, scope -> {
             SignInSettings.Row row = locked(scope, ifMatch);
             refuseWhileRequired(row);
             if (row.issuer() != null) {
                 settings.removeProvider(scope);
                 audit.success(scope, "sso.removed", path(org), Map.of("issuer", row.issuer()));
             }
-            return null;
+            return settings.lease(scope);
         });
-        broker.remove(org);
+        try {
+            broker.remove(org);
+        } finally {
+            tenancy.runAs(org, scope -> settings.release(scope, lease));
+        }
         return Response.noContent().build();
     }
 
@@ -173,6 +214,7 @@ public class SsoResource {
     private SignInSettings.Row locked(Scope scope, String ifMatch) {
         SignInSettings.Row row = settings.lock(scope);
         Etags.check(ifMatch, Etags.ofVersion(row.ssoVersion()));
+        row.refuseWhileLeased();
         return row;
     }
 
@@ -182,6 +224,7 @@ public class SsoResource {
                 row.issuer() != null,
                 row.issuer(),
                 row.clientId(),
+                row.domain(),
                 realmUrl + "broker/" + scope.orgId() + "/endpoint",
                 publicUrl.resolve("/sso/" + scope.orgId()).toString(),
                 Etags.ofVersion(row.ssoVersion()));

@@ -6,6 +6,7 @@ import io.quarkus.arc.Unremovable;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.inject.Singleton;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Remembers the providers that Keycloak would have. */
@@ -14,14 +15,21 @@ import java.util.concurrent.ConcurrentHashMap;
 @Unremovable
 public class TestingIdentityBroker implements IdentityBroker {
     private final Map<String, Provider> providers = new ConcurrentHashMap<>();
+    private final Map<String, Runnable> interruptions = new ConcurrentHashMap<>();
+
+    /** Runs {@code work} once, after the next put has taken effect and before it returns. */
+    public void duringNextPut(String orgId, Runnable work) {
+        interruptions.put(orgId, work);
+    }
 
     public Provider provider(String orgId) {
         return providers.get(orgId);
     }
 
     @Override
-    public void put(String orgId, Provider provider, String clientId, String secret) {
+    public void put(String orgId, Provider provider, String clientId, String secret, String domain) {
         providers.put(orgId, provider);
+        Optional.ofNullable(interruptions.remove(orgId)).ifPresent(Runnable::run);
     }
 
     @Override
