@@ -87,13 +87,17 @@ public class Identities {
         String name = (String) claims.apply("name");
         String sid = Objects.toString(claims.apply("sid"), "");
         String provider = (String) claims.apply(PROVIDER);
-        Principal who = users.principal(sub, email, name == null || name.isBlank() ? email : name);
+        Principal who = users.principal(sub, email, name == null || name.isBlank() ? email : name, time(claims.apply("iat")));
         SignIn signIn = new SignIn(
                 // Providers that the operator added to the realm are trusted like the password.
                 provider != null && SignIn.isTenantProvider(provider) ? provider : null,
-                claims.apply("auth_time") instanceof Number at ? Instant.ofEpochSecond(at.longValue()) : Instant.EPOCH,
+                time(claims.apply("auth_time")),
                 factors.state(who, sid));
         return new Session(who.signedIn(signIn), sid, !signIn.bySso() && isStaff(claims.apply(ROLES)));
+    }
+
+    private static Instant time(Object claim) {
+        return claim instanceof Number seconds ? Instant.ofEpochSecond(seconds.longValue()) : Instant.EPOCH;
     }
 
     private static boolean isStaff(Object roles) {

@@ -73,12 +73,25 @@ public class PasswordResets {
 
     private void send(UserDirectory.DirectoryUser user) {
         String email = user.email().toLowerCase(Locale.ROOT);
-        String mac = HexFormat.of().formatHex(macs.mac(PersistentMacs.Purpose.PASSWORD_RESET, email));
+        String mac = addressMac(email);
         String token = secrets.token(32);
         boolean goes = tenancy.holding(mac, () -> note(mac, hash(token), user.id()));
         if (goes) {
             mails.reset(email, token);
         }
+    }
+
+    /** Ends the link that was mailed to this address, if there is one. */
+    void revoke(String email) {
+        String mac = addressMac(email.toLowerCase(Locale.ROOT));
+        tenancy.holding(mac, () -> database.createNativeQuery("update password_reset set used_at = ?2 where address_mac = ?1")
+                .setParameter(1, mac)
+                .setParameter(2, clock.instant())
+                .executeUpdate());
+    }
+
+    private String addressMac(String email) {
+        return HexFormat.of().formatHex(macs.mac(PersistentMacs.Purpose.PASSWORD_RESET, email));
     }
 
     /** False when enough mails went out; nothing is said about that, as nothing is said about unknown addresses. */

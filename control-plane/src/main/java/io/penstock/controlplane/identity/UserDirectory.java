@@ -15,6 +15,15 @@ public interface UserDirectory {
     /** Fails with 422 on `password` when it does not meet the policy. */
     void replacePassword(String id, String password);
 
+    /** A wrong password counts towards the lockout, during which the right one is refused too. */
+    boolean isPassword(String id, String password);
+
+    /** Fails with 422 on `name` when it has a character that is not allowed. */
+    void rename(String id, String name);
+
+    /** Sets a confirmed address, with which the user signs in from now on. Fails with 422 on `email` when it is refused. */
+    void changeEmail(String id, String email);
+
     /** From now on the user can sign in. Harmless when repeated. */
     void markVerified(String id);
 

@@ -9,11 +9,18 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 
 /** The own row of each person, made at the first sign-in and found by the identity provider's id, never by e-mail. */
 @ApplicationScoped
 public class Users {
+    /** How far the identity provider's clock may be ahead. */
+    private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
+
+    private static final String BY_SUB = "select id, email, name, deleted_at, profile_changed_at from app_user where sub = ?1";
+
     @Inject
     EntityManager database;
 
@@ -27,10 +34,14 @@ public class Users {
     Clock clock;
 
     public Principal principal(String sub, String email, String name) {
+        return principal(sub, email, name, clock.instant());
+    }
+
+    /** The row follows the claims of an ID token, unless the person changed the profile after {@code issuedAt}. */
+    Principal principal(String sub, String email, String name, Instant issuedAt) {
         String fresh = ids.next("usrp");
         return tenancy.asSubject(sub, fresh, () -> {
-            List<?> found = database.createNativeQuery(
-                            "select id, email, name, deleted_at from app_user where sub = ?1")
+            List<?> found = database.createNativeQuery(BY_SUB)
                     .setParameter(1, sub)
                     .getResultList();
             if (found.isEmpty()) {
@@ -42,7 +53,7 @@ public class Users {
                         .setParameter(4, name)
                         .setParameter(5, clock.instant())
                         .executeUpdate();
-                found = database.createNativeQuery("select id, email, name, deleted_at from app_user where sub = ?1")
+                found = database.createNativeQuery(BY_SUB)
                         .setParameter(1, sub)
                         .getResultList();
             }
@@ -51,6 +62,9 @@ public class Users {
             if (row[3] != null) {
                 throw ProblemException.of(
                         ErrorCode.UNAUTHENTICATED, "The person was deleted. Sign up again to come back.");
+            }
+            if (row[4] instanceof Instant changed && issuedAt.isBefore(changed.plus(CLOCK_SKEW))) {
+                return new Principal(id, sub, (String) row[1], (String) row[2]);
             }
             if (!email.equals(row[1]) || !name.equals(row[2])) {
                 database.createNativeQuery("update app_user set email = ?2, name = ?3 where id = ?1")
@@ -61,6 +75,32 @@ public class Users {
             }
             return new Principal(id, sub, email, name);
         });
+    }
+
+    void rename(Principal who, String name) {
+        change(who, "name = ?2", name);
+    }
+
+    /** A person without a name is called by the address. */
+    void changeEmail(Principal who, String email) {
+        change(who, "email = ?2, name = case when name = email then ?2 else name end", email);
+    }
+
+    private void change(Principal who, String assignments, String value) {
+        tenancy.asUser(who, () -> database.createNativeQuery(
+                        "update app_user set " + assignments + ", profile_changed_at = ?3 where id = ?1 and deleted_at is null")
+                .setParameter(1, who.userId())
+                .setParameter(2, value)
+                .setParameter(3, clock.instant())
+                .executeUpdate());
+    }
+
+    /** Whether this user of the identity provider has signed in and is not deleted. */
+    boolean exists(String sub) {
+        return tenancy.asSubject(sub, "", () -> !database.createNativeQuery(BY_SUB + " and deleted_at is null")
+                .setParameter(1, sub)
+                .getResultList()
+                .isEmpty());
     }
 
     void signedIn(Principal who) {

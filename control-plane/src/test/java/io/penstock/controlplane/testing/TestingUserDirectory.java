@@ -76,6 +76,15 @@ public class TestingUserDirectory implements UserDirectory {
         passwords.put(id, password);
     }
 
+    @Override
+    public void rename(String id, String name) {}
+
+    @Override
+    public void changeEmail(String id, String email) {
+        byId.put(id, new DirectoryUser(id, email, true));
+    }
+
+    @Override
     public boolean isPassword(String id, String password) {
         return password.equals(passwords.get(id));
     }

@@ -1,0 +1,64 @@
+package io.penstock.controlplane.plan;
+
+import io.penstock.controlplane.tenancy.Scope;
+import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.web.PersistentMacs;
+import jakarta.inject.Singleton;
+import jakarta.persistence.EntityManager;
+import java.util.HexFormat;
+import java.util.List;
+
+/** Keeps what {@link Owners} and billing hold against a mailbox in force when its person changes the address. */
+@Singleton
+public class OwnerMoves {
+    private final Tenancy tenancy;
+    private final EntityManager database;
+    private final PersistentMacs macs;
+
+    OwnerMoves(Tenancy tenancy, EntityManager database, PersistentMacs macs) {
+        this.tenancy = tenancy;
+        this.database = database;
+        this.macs = macs;
+    }
+
+    /** Copies the former mailbox's rows, also of organisations that the person has left. Call it outside any transaction. */
+    public void carry(String formerEmail, String presentEmail) {
+        String former = mailbox(formerEmail);
+        String present = mailbox(presentEmail);
+        for (String org : organizations("started_organization", former)) {
+            tenancy.holding(present, () -> database.createNativeQuery(
+                            "insert into started_organization (mailbox, org_id) values (?1, ?2) on conflict do nothing")
+                    .setParameter(1, present)
+                    .setParameter(2, org)
+                    .executeUpdate());
+        }
+        for (String org : organizations("barred_owner", former)) {
+            tenancy.runAs(org, _ -> database.createNativeQuery("insert into barred_owner (mailbox, org_id, by_staff)"
+                            + " select ?1, org_id, by_staff from barred_owner where mailbox = ?2 and org_id = ?3"
+                            + " on conflict do nothing")
+                    .setParameter(1, present)
+                    .setParameter(2, former)
+                    .setParameter(3, org)
+                    .executeUpdate());
+        }
+    }
+
+    /** Queues the organisation for {@link DirectoryFeed}, in the caller's transaction. */
+    public void tellBilling(Scope scope) {
+        database.createNativeQuery("update directory_task set generation = generation + 1, changed = true,"
+                        + " attempts = 0, due_at = now() where org_id = ?1")
+                .setParameter(1, scope.orgId())
+                .executeUpdate();
+    }
+
+    private List<String> organizations(String table, String mailbox) {
+        List<?> rows = tenancy.holding(mailbox, () -> database.createNativeQuery("select org_id from " + table + " where mailbox = ?1")
+                .setParameter(1, mailbox)
+                .getResultList());
+        return rows.stream().map(String.class::cast).toList();
+    }
+
+    private String mailbox(String email) {
+        return HexFormat.of().formatHex(macs.mac(PersistentMacs.Purpose.MAILBOX, Mailboxes.canonical(email)));
+    }
+}
