@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { bytes, clock, count, dateTime, fitCount, fromNow, lastTime, rate, share, shortCount, shortKey, span } from './format';
+import { bytes, bytesOf, clock, count, dateTime, fitCount, fromNow, lastTime, rate, share, shortCount, shortKey, span } from './format';
 
 describe('counts', () => {
   it('groups every digit of sequences beyond 2^53', () => {
@@ -23,6 +23,12 @@ describe('sizes', () => {
     expect(bytes(8_765_432_109_876_543)).toBe('8.7 PB');
     expect(bytes(812)).toBe('812 B');
     expect(bytes(0)).toBe('0 B');
+  });
+  it('shows a limit in the unit that it was stated in, and its use in the same kind', () => {
+    const limits = [10 * 2 ** 30, 200 * 2 ** 20, 1.5 * 2 ** 20, 65_536, 128_000, 512e6, 1e12];
+    expect(limits.map(bytes)).toEqual(['10 GiB', '200 MiB', '1.5 MiB', '64 KiB', '128 KB', '512 MB', '1 TB']);
+    expect(bytesOf(10.5e9, 10 * 2 ** 30)).toBe('9.77 GiB of 10 GiB');
+    expect(bytesOf(2 ** 30, 2e9)).toBe('1.0 GB of 2 GB');
   });
   it('knows no share of nothing', () => {
     expect(share(5, 0)).toBeNull();

@@ -1,6 +1,7 @@
 import { type ReactElement, useState } from 'react';
 import { api, body } from '../api/client';
 import { sameOriginPath } from '../frame/session';
+import { TermsNotice } from '../help/links';
 import { passwordProblem } from '../lib/password';
 import { useCall } from '../lib/use-call';
 import { Button } from '../ui/Button';
@@ -43,6 +44,7 @@ export function JoinWithPassword({ token, email, organisation }: Props): ReactEl
           call.clear();
         }}
       />
+      <TermsNotice />
       <Button type="submit" look="primary" size="large" blocked={blocked}>
         Join {organisation}
       </Button>

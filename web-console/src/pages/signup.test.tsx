@@ -3,6 +3,9 @@ import { expect, it } from 'vitest';
 import { renderApp } from '../../testing/render-app';
 import { emptyState } from '../../testing/seed';
 
+/** Leaves out what the frame reads for its links and prices. */
+const ownCalls = (calls: string[]) => calls.filter((call) => call !== 'GET /v1/links' && call !== 'GET /v1/plans');
+
 function signedOut() {
   return { ...emptyState(), session: false };
 }
@@ -18,7 +21,7 @@ it('blocks a short password and says why, before anything is sent', async () => 
   await user.tab();
   expect((await screen.findAllByText(/5 characters so far; 12 is the least/)).length).toBeGreaterThan(0);
   await user.click(screen.getByRole('button', { name: 'Confirm my address' }));
-  expect(api.calls).toEqual([]);
+  expect(ownCalls(api.calls)).toEqual([]);
 });
 
 it('goes on to the code, says what a wrong one means, and keeps address and sign-up out of the URL', async () => {
@@ -37,11 +40,11 @@ it('takes the token of the mail’s link out of the address and confirms only on
   const { api, router, user } = renderApp('/verify?token=token-from-the-mail-0001', signedOut());
   expect(await screen.findByRole('button', { name: 'Confirm my address' })).toBeTruthy();
   await expect.poll(() => router.state.location.href).toBe('/verify');
-  expect(api.calls).toEqual([]);
+  expect(ownCalls(api.calls)).toEqual([]);
   await user.type(screen.getByLabelText('Password'), 'correct horse battery');
   await user.click(screen.getByRole('button', { name: 'Confirm my address' }));
   expect(await screen.findByText(/This link has been used or has ended/)).toBeTruthy();
-  expect(api.calls).toEqual(['POST /v1/signup/verify-link']);
+  expect(ownCalls(api.calls)).toEqual(['POST /v1/signup/verify-link']);
 });
 
 it('asks for a new password and says the same for every address', async () => {
@@ -49,7 +52,7 @@ it('asks for a new password and says the same for every address', async () => {
   await user.type(await screen.findByLabelText('E-mail'), 'ines@meridian-freight.example');
   await user.click(screen.getByRole('button', { name: 'Send the link' }));
   expect(await screen.findByRole('heading', { name: 'Look into your mail' })).toBeTruthy();
-  expect(api.calls).toEqual(['POST /v1/password-reset']);
+  expect(ownCalls(api.calls)).toEqual(['POST /v1/password-reset']);
 });
 
 it('takes the token of the reset link out of the address and sends it with the new password', async () => {
@@ -58,5 +61,5 @@ it('takes the token of the reset link out of the address and sends it with the n
   await expect.poll(() => router.state.location.href).toBe('/reset-password');
   await user.click(screen.getByRole('button', { name: 'Set the password' }));
   expect(await screen.findByText(/The link was used/)).toBeTruthy();
-  expect(api.calls).toEqual(['POST /v1/password-reset/confirm']);
+  expect(ownCalls(api.calls)).toEqual(['POST /v1/password-reset/confirm']);
 });

@@ -1,0 +1,23 @@
+import { freightState } from '../testing/freight';
+import { expect, test } from './console';
+import { A } from './pictured/shot';
+
+test('the longest navigation fits 1440 by 900 with room for three more pages', async ({ page, url }) => {
+  await page.setViewportSize({ width: 1440, height: 900 });
+  await page.goto(url + A);
+  const nav = page.getByRole('navigation', { name: 'Account' });
+  await expect(nav.getByRole('link', { name: 'Get started' })).toBeVisible();
+  await expect(nav.locator('.nav-foot')).toBeInViewport({ ratio: 1 });
+  const last = await nav.getByRole('link', { name: 'Billing' }).evaluate((link) => link.getBoundingClientRect());
+  const foot = await nav.locator('.nav-foot').evaluate((part) => part.getBoundingClientRect());
+  expect(foot.top - last.bottom).toBeGreaterThanOrEqual(3 * last.height);
+});
+
+test.describe('on a phone', () => {
+  test.use({ state: freightState(), viewport: { width: 390, height: 844 } });
+
+  test('a stream shows a message on the first screen', async ({ page, url }) => {
+    await page.goto(`${url}${A}/streams/ORDERS`);
+    await expect(page.getByRole('tabpanel').getByRole('row').nth(1)).toBeInViewport({ ratio: 1 });
+  });
+});
