@@ -1,8 +1,15 @@
 package io.penstock.controlplane.plan;
 
+import io.penstock.controlplane.accountservice.AccountService;
+import io.penstock.controlplane.billing.Billing;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.web.Ids;
 import io.penstock.controlplane.web.PersistentMacs;
+import io.penstock.support.mail.Mailboxes;
+import io.vertx.core.json.JsonObject;
 import jakarta.inject.Singleton;
 import jakarta.persistence.EntityManager;
 import java.util.HexFormat;
@@ -14,15 +21,22 @@ public class OwnerMoves {
     private final Tenancy tenancy;
     private final EntityManager database;
     private final PersistentMacs macs;
+    private final Billing billing;
+    private final Ids ids;
 
-    OwnerMoves(Tenancy tenancy, EntityManager database, PersistentMacs macs) {
+    OwnerMoves(Tenancy tenancy, EntityManager database, PersistentMacs macs, Billing billing, Ids ids) {
         this.tenancy = tenancy;
         this.database = database;
         this.macs = macs;
+        this.billing = billing;
+        this.ids = ids;
     }
 
     /** Copies the former mailbox's rows, also of organisations that the person has left. Call it outside any transaction. */
     public void carry(String formerEmail, String presentEmail) {
+        if (billing.configured()) {
+            carryUnpaidInvoices(formerEmail, presentEmail);
+        }
         String former = mailbox(formerEmail);
         String present = mailbox(presentEmail);
         for (String org : organizations("started_organization", former)) {
@@ -40,6 +54,17 @@ public class OwnerMoves {
                     .setParameter(2, former)
                     .setParameter(3, org)
                     .executeUpdate());
+        }
+    }
+
+    private void carryUnpaidInvoices(String former, String present) {
+        var why = new AccountService.Reason("system:profile", "owner.move", ids.next("req"));
+        byte[] body = JsonObject.of("from", former, "to", present).toBuffer().getBytes();
+        Billing.Answer answer = billing.call(Billing.Call.of(why, "POST", "/owner-moves").withBody(body));
+        // Billing of the previous release lacks the route, and holds nothing against a mailbox.
+        if (!answer.ok() && answer.status() != 404) {
+            throw ProblemException.of(ErrorCode.UNAVAILABLE, "The address cannot be changed while billing is away.")
+                    .header("Retry-After", "5");
         }
     }
 
