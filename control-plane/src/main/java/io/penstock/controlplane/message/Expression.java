@@ -76,6 +76,7 @@ final class Expression {
                         CelStandardMacro.EXISTS_ONE)
                 .setResultType(SimpleType.BOOL);
         MessageVariables.TYPES.forEach(builder::addVar);
+        JsonArithmetic.addTo(builder);
         return builder.build();
     }
 
@@ -92,7 +93,8 @@ final class Expression {
                     .map(CelNavigableExpr::expr)
                     .filter(node -> node.getKind() == Kind.CALL)
                     .forEach(call -> checkSearch(tree, call));
-            return new Expression(CEL.createProgram(tree), RequiredTexts.of(tree.getExpr()));
+            CelAbstractSyntaxTree runnable = CEL.check(JsonArithmetic.keepingFractions(tree)).getAst();
+            return new Expression(CEL.createProgram(runnable), RequiredTexts.of(tree.getExpr()));
         } catch (CelValidationException wrong) {
             CelIssue first = wrong.getErrors().getFirst();
             throw mistake(first.getSourceLocation(), first.getMessage().replace(" (in container '')", ""));

@@ -71,6 +71,24 @@ class MessageFilterTest {
     }
 
     @Test
+    void arithmeticDoesNotDependOnHowANumberIsWritten() {
+        for (String kg : List.of("31", "31.0", "3.1e1")) {
+            assertThat(List.of(
+                            "json.kg * 2.0 > 61.0",
+                            "json.kg * 2 == 62",
+                            "0.5 + json.kg - 1 == 30.5",
+                            "json.kg / 2 > 15 && json.kg / 2.0 == 15.5",
+                            "[json.kg].all(x, (x + 2) / 2 == 16.5)",
+                            "int(json.kg) / 2 == 15 && seq / 2 == 3"))
+                    .allMatch(expression -> finds(null, expression, "{\"kg\":" + kg + "}"));
+        }
+        assertThat(finds(null, "json.id / 1 - 1541815603606036480 == 1 && json.name + json.code == 'MüllerAB-7'", ORDER)).isTrue();
+        MessageFilter byZero = new MessageFilter(null, "json.id / 0 > 1");
+        assertThat(byZero.test(message(ORDER))).isFalse();
+        assertThat(byZero.failures()).isEqualTo(1);
+    }
+
+    @Test
     void bigIntegersCompareExactly() {
         assertThat(List.of(
                         "json.id == 1541815603606036481",
