@@ -1,3 +1,4 @@
+import { spawn } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { Kvm } from '@nats-io/kv';
@@ -15,6 +16,7 @@ interface Group {
   sync: { state: string };
 }
 
+const IN_DOMAIN = '--js-domain=penstock';
 const REFUSED = /permissions violation/i;
 
 /** Issues a credential in the group once the broker has it, and answers the path of its file. */
@@ -38,6 +40,24 @@ function connectWith(file: string): Promise<NatsConnection> {
     timeout: 30_000,
   });
 }
+
+/** A command of the CLI that runs until it is disposed of. */
+function running(file: string, ...args: string[]): Disposable & { output: () => string } {
+  const child = spawn('nats', ['--no-context', '--server', addresses().client, '--creds', file, ...args]);
+  let output = '';
+  for (const pipe of [child.stdout, child.stderr]) pipe.on('data', (chunk) => (output += String(chunk)));
+  return { output: () => output, [Symbol.dispose]: () => void child.kill() };
+}
+
+test('nats events shows the account’s own clients', async ({ shop, stranger }) => {
+  using events = running(shop.creds, 'events', '--json');
+  await expect(async () => {
+    await stranger.must('pub', 'hello', 'x', '--connection-name', 'foreign-client');
+    await shop.must('pub', 'hello', 'x', '--connection-name', 'own-client');
+    expect(events.output()).toMatch(/client_connect.*own-client[^]*client_disconnect.*own-client/);
+  }).toPass({ timeout: 30_000 });
+  expect(events.output()).not.toMatch(/violation|foreign-client|"jwt"/i);
+});
 
 test('a group made from presets in the console may do just that, and an edit reaches its clients', async ({ shop }) => {
   for (const name of ['packer', 'auditor']) {
@@ -68,9 +88,11 @@ test('a group made from presets in the console may do just that, and an edit rea
   await expect(js.consumers.get('ORDERS', 'auditor')).rejects.toThrow(REFUSED);
   await expect(js.publish('orders.eu.new', 'forged')).rejects.toThrow(REFUSED);
   await expect((await jetstreamManager(client)).streams.purge('ORDERS')).rejects.toThrow(REFUSED);
+  expect(await (await jetstreamManager(client)).streams.find('orders.eu.new')).toBe('ORDERS');
   await client.close();
   const cli = (...args: string[]) => nats(addresses().client, file, ...args);
   expect((await cli('consumer', 'next', 'ORDERS', 'packer', '--raw')).output).toContain(order(2).id);
+  expect((await cli(IN_DOMAIN, 'consumer', 'next', 'ORDERS', 'packer', '--raw')).output).toContain(order(3).id);
   expect((await cli('pub', 'labels.print', 'one')).code).toBe(0);
 
   await page.getByRole('button', { name: 'Edit packers' }).click();
@@ -91,7 +113,7 @@ test('the presets for buckets and services work with real clients', async ({ sho
   const bucket = (kind: string) => ({ kind, bucket: 'rates' });
   const writerFile = await member('writers', bucket('write_kv'), bucket('write_objects'), {
     kind: 'respond',
-    subjects: ['rates.get'],
+    subjects: ['rates.get', 'quotes.>'],
   });
   const readerFile = await member('readers', bucket('read_kv'), bucket('read_objects'), {
     kind: 'publish',
@@ -104,6 +126,13 @@ test('the presets for buckets and services work with real clients', async ({ sho
   expect((await kvRead.get('eur'))?.string()).toBe('1.08');
   await expect(kvRead.put('eur', '0')).rejects.toThrow(REFUSED);
   expect((await nats(addresses().client, readerFile, 'kv', 'history', 'rates', 'eur')).output).toContain('1.08');
+  expect((await nats(addresses().client, writerFile, IN_DOMAIN, 'kv', 'put', 'rates', 'chf', '0.94')).code).toBe(0);
+  expect((await nats(addresses().client, readerFile, IN_DOMAIN, 'kv', 'get', 'rates', 'chf')).output).toContain('0.94');
+
+  using service = running(writerFile, 'service', 'serve', 'quotes');
+  await expect.poll(service.output).toContain('quotes');
+  await expect.poll(async () => (await shop.nats('service', 'list')).output).toContain('quotes');
+  expect(service.output()).not.toMatch(REFUSED);
 
   const [objects, objectsRead] = await Promise.all([new Objm(writer).open('rates'), new Objm(reader).open('rates')]);
   for (const text of ['old table', 'new table']) await objects.putBlob({ name: 'table' }, Buffer.from(text));

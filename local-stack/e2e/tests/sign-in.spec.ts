@@ -4,7 +4,7 @@ import { appCode } from '../support/authenticator.ts';
 import { seriousFindings } from '../support/axe.ts';
 import { certifiedProvider, type CertifiedProvider } from '../support/certified-provider.ts';
 import { companyProvider } from '../support/company-provider.ts';
-import { mailTo } from '../support/mail.ts';
+import { codeTo, mailTo } from '../support/mail.ts';
 import { submitSignIn } from '../support/sign-in-form.ts';
 import { addresses } from '../support/stack.ts';
 import { tenant, type Tenant } from '../support/tenants.ts';
@@ -154,6 +154,49 @@ test('an owner sets up a second factor, requires it, and gets in with a recovery
     .toBe(false);
 });
 
+test('a person changes name, address and password, and the audit log holds it', async ({ browser }) => {
+  const mover = await tenant(browser, 'profile');
+  const { page, who } = mover;
+  opened.push(page);
+  const [email, password] = [`new-${who.email}`, `new ${who.password}`];
+  const dialog = page.getByRole('dialog');
+  await page.goto(`${addresses().console}/profile`);
+  await page.getByRole('button', { name: 'Change name' }).click();
+  await dialog.getByLabel('Name').fill('Inès <b>');
+  await dialog.getByRole('button', { name: 'Save name' }).click();
+  await expect(dialog).toContainText('cannot have brackets');
+  await dialog.getByLabel('Name').fill("Inès O'Neill");
+  await dialog.getByRole('button', { name: 'Save name' }).click();
+
+  await page.getByRole('button', { name: 'Change address' }).click();
+  await dialog.getByLabel('New address').fill(email);
+  await dialog.getByLabel('Current password').fill('not the password');
+  await dialog.getByRole('button', { name: 'Send code' }).click();
+  await expect(dialog).toContainText('not your password');
+  await look(page, 'profile-address');
+  await dialog.getByLabel('Current password').fill(who.password);
+  await dialog.getByRole('button', { name: 'Send code' }).click();
+  await dialog.getByLabel('Six-digit code').fill(await codeTo(email));
+  await dialog.getByRole('button', { name: 'Confirm address' }).click();
+  expect((await mailTo(who.email, /now has the address/)).text).toContain(email);
+
+  await page.getByRole('button', { name: 'Change password' }).click();
+  await dialog.getByLabel('Current password').fill(who.password);
+  await dialog.getByLabel('New password').fill(password);
+  await dialog.getByRole('button', { name: 'Set password' }).click();
+  await submitSignIn(page, 'penstock', who.email, password);
+  await expect(page.getByText('This e-mail and password do not go together.')).toBeVisible();
+  await submitSignIn(page, 'penstock', email, password);
+  await expect(page.getByText("Inès O'Neill")).toBeVisible();
+  await look(page, 'profile');
+
+  await mover.goto('/audit');
+  await expect(page.getByRole('table')).toContainText('password changed');
+  await page.getByRole('button', { name: 'Verify log' }).click();
+  await expect(dialog).toContainText('The log is intact');
+  await look(page, 'audit-verified');
+});
+
 test('with a provider other than Keycloak, a link ends with its issuer or its password', async ({ browser }) => {
   const member = await tenant(browser, 'linked');
   opened.push(member.page);
@@ -162,8 +205,8 @@ test('with a provider other than Keycloak, a link ends with its issuer or its pa
   const basic = await certifiedProvider(redirect, 'client_secret_basic');
   const post = await certifiedProvider(redirect, 'client_secret_post');
   providers.push(basic, post);
-  const use = ({ issuer, clientId, secret }: CertifiedProvider) =>
-    member.call('PUT', `/orgs/${id}/sso`, { issuer, client_id: clientId, client_secret: secret });
+  const use = ({ issuer, clientId, secret }: CertifiedProvider, domain?: string) =>
+    member.call('PUT', `/orgs/${id}/sso`, { issuer, client_id: clientId, client_secret: secret, required_domain: domain });
 
   /** The second sign-in needs no password. It also puts the link into Keycloak's cache. */
   async function mustLink(password: string): Promise<void> {
@@ -187,7 +230,7 @@ test('with a provider other than Keycloak, a link ends with its issuer or its pa
   await test.step('the provider is removed and added again', async () => {
     await member.page.goto(`${addresses().console}/orgs/${id}/sign-in`);
     await removeProvider(member.page);
-    await use(post);
+    await use(post, 'company.example');
     await mustLink(member.who.password);
   });
 
@@ -201,5 +244,19 @@ test('with a provider other than Keycloak, a link ends with its issuer or its pa
     const password = `another ${member.who.password}`;
     await expect(await send('/password-reset/confirm', { token, password })).toBeOK();
     await mustLink(password);
+  });
+
+  await test.step('an identity of another domain is refused until the domain is lifted', async () => {
+    const admin = await newBrowser(browser, `/auth/login?redirect=/orgs/${id}/sign-in`);
+    await submitSignIn(admin, 'penstock', member.who.email, `another ${member.who.password}`);
+    for (const [domain, words] of [
+      ['other.example', 'not of the domain that your organisation requires'],
+      ['', 'Enter your Penstock e-mail and password once'],
+    ] as const) {
+      await admin.getByLabel('Required domain').fill(domain);
+      await admin.getByRole('button', { name: 'Save provider' }).click();
+      await expect(admin.getByRole('button', { name: 'Discard changes' })).toBeHidden();
+      await expect((await newBrowser(browser, `/sso/${id}`)).getByText(words)).toBeVisible();
+    }
   });
 });
