@@ -65,6 +65,7 @@ function sso(signIn: SignInState, { method, body }: Call): Answer {
       configured: signIn.provider !== null,
       issuer: signIn.provider?.issuer ?? null,
       client_id: signIn.provider?.client_id ?? null,
+      required_domain: null,
       redirect_uri: `https://id.penstock.example/realms/penstock/broker/${IDS.org}/endpoint`,
       sign_in_url: `https://console.penstock.example/sso/${IDS.org}`,
       etag: '"v1"',

@@ -9,6 +9,7 @@ export const SIGN_IN: readonly Shot[] = [
     before: (api) =>
       (api.state.signIn.provider = { issuer: 'https://login.meridian-freight.example', client_id: 'penstock' }),
   },
+  { name: 'profile', path: '/profile' },
   { name: 'sso-start', path: `/sso/${IDS.org}` },
   { name: 'sso-required', path: A, before: (api) => (api.state.signIn.requireSso = true) },
   { name: 'enter-code', path: A, before: (api) => (api.state.signIn.secondFactor = 'pending') },

@@ -8,6 +8,7 @@ import { ErrorPanel } from '../ui/ErrorPanel';
 import { Views } from '../ui/Field';
 import { PageHead } from '../ui/Page';
 import { Empty, Loading, NoMatch, Reconnecting } from '../ui/states';
+import { VerifyAudit } from './VerifyAudit';
 
 const SINCE_WORDS = { '1h': '1 h', '24h': '24 h', '7d': '7 days' } as const;
 const SINCE = { all: 0, '1h': 3_600_000, '24h': 86_400_000, '7d': 604_800_000 } as const;
@@ -48,7 +49,7 @@ export function AuditPage() {
   };
   return (
     <>
-      <PageHead tab="Audit log" title="Audit log" facts={<span>What was changed in {org.name}, by whom, from where. Newest first.</span>} />
+      <PageHead tab="Audit log" title="Audit log" actions={<VerifyAudit org={org.id} />} facts={<span>What was changed in {org.name}, by whom, from where. Newest first.</span>} />
       <div className="toolbar">
         <span className="input quiet fill" style={{ width: 250 }}>
           <select aria-label="What was done" value={search.action ?? ''} onChange={(event) => go({ action: event.target.value || undefined })}>

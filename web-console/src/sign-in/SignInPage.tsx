@@ -85,7 +85,7 @@ function RemoveDialog({
 
 function Provider({ org, sso, policy, readOnly }: Props): ReactElement {
   const call = useSignInChange();
-  const stored = { issuer: sso.issuer ?? '', client_id: sso.client_id ?? '', client_secret: '' };
+  const stored = { issuer: sso.issuer ?? '', client_id: sso.client_id ?? '', client_secret: '', required_domain: sso.required_domain ?? '' };
   const [edit, setEdit] = useState<Edit<typeof stored> | null>(null);
   const [removing, setRemoving] = useState(false);
   const { form, etag } = edit ?? { form: stored, etag: sso.etag };
@@ -169,6 +169,19 @@ function Provider({ org, sso, policy, readOnly }: Props): ReactElement {
             </span>
           )}
         </Field>
+        <PlainField
+          label="Required domain"
+          mono
+          optional
+          help={
+            form.issuer.includes('accounts.google.com') && !form.required_domain
+              ? 'Enter your Workspace domain. Without it, members can link a private Google account and keep it after they leave.'
+              : 'For Google Workspace: admits only accounts of this domain. Leave it empty for other providers.'
+          }
+          value={form.required_domain}
+          error={reasons.required_domain}
+          onChange={(text) => set('required_domain', text)}
+        />
         <div className="line wrap">
           <Button type="submit" look="primary" blocked={blocked}>
             Save provider

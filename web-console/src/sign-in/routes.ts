@@ -14,6 +14,12 @@ export const secondFactor = createRoute({
   component: lazyRouteComponent(() => import('./SecondFactorPage'), 'SecondFactorPage'),
 });
 
+export const profile = createRoute({
+  getParentRoute: () => root,
+  path: '/profile',
+  component: lazyRouteComponent(() => import('./ProfilePage'), 'ProfilePage'),
+});
+
 export const ssoStart = createRoute({
   getParentRoute: () => root,
   path: '/sso/$org',
