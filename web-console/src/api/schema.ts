@@ -704,6 +704,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/orgs/{org}/audit-events/verification": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Verify the hash chain of the audit log
+         * @description Checks up to 1,000 events, oldest first. While `more` is true, call again with `verified` as `after`.
+         */
+        get: operations["verifyAuditEvents"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/plans": {
         parameters: {
             query?: never;
@@ -755,7 +775,7 @@ export interface paths {
         get: operations["getSubscription"];
         /**
          * Change the plan
-         * @description An upgrade holds at once; by card only after the charge (402 `payment_failed`). A downgrade is scheduled for the end of the period, and naming the present plan withdraws it. To cancel, choose the default plan. A paid plan needs a complete billing profile (422).
+         * @description An upgrade holds at once; by card only after the charge (402 `payment_failed`). A downgrade is scheduled for the end of the period, and naming the present plan withdraws it. To cancel, choose the default plan. A paid plan needs a complete billing profile (422). If the bank asks for authentication, the 402 has `params.authentication_url`: open it, then repeat the call within 10 minutes. An organisation that has never paid gets 402 `payment_required` while an owner's first invoice elsewhere is unpaid or the operator wants payment first, and 409 if the operator wants to approve it.
          */
         put: operations["putSubscription"];
         post?: never;
@@ -2132,6 +2152,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/links": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read the operator's support, status, terms and privacy addresses */
+        get: operations["getOperatorLinks"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/accounts/{account}/streams/{stream}/messages": {
         parameters: {
             query?: never;
@@ -2436,6 +2473,106 @@ export interface paths {
         get: operations["listAuditEvents"];
         put?: never;
         post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/actions/close": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Close an organisation
+         * @description Deletes all accounts with their data and cancels the plan. This cannot be undone. Members can still read and pay invoices, and the last one follows after the end of the month. It also needs `accounts:write`. A protected account gives 409 `deletion_protected`.
+         */
+        post: operations["closeOrganization"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/me/actions/change-name": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Change your name
+         * @description Members of your organisations see it.
+         */
+        post: operations["changeName"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/me/actions/change-password": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Change your password
+         * @description Ends this session at once and the others within 5 minutes, and removes the links to single sign-on. API tokens stay.
+         */
+        post: operations["changePassword"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/me/actions/change-email": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Mail a code to your new address
+         * @description The code works for 30 minutes and 5 tries; you get 5 a day. An address that has a login gets a mail without a code.
+         */
+        post: operations["changeEmail"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/me/actions/confirm-email": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Move your login to the new address
+         * @description The former address is told. Sessions and API tokens stay.
+         */
+        post: operations["confirmEmail"];
         delete?: never;
         options?: never;
         head?: never;
@@ -3026,7 +3163,7 @@ export interface paths {
         get: operations["getSso"];
         /**
          * Set the OpenID Connect provider
-         * @description Reads the issuer's discovery document. Another issuer ends the provider's sessions and removes its links to people; 409 has_dependents while `require_sso` is on.
+         * @description Reads the issuer's discovery document. Another issuer or a new `required_domain` ends the provider's sessions and removes its links to people; 409 has_dependents while `require_sso` is on. 409 operation_in_progress while another change runs.
          */
         put: operations["putSso"];
         post?: never;
@@ -3289,8 +3426,8 @@ export interface paths {
         get: operations["listSnapshots"];
         put?: never;
         /**
-         * Take a snapshot of a stream
-         * @description It is taken in the background; read it until `state` is no longer `creating`. An account keeps at most 20. Each counts as one stream and as storage of the account.
+         * Take a snapshot of a stream or bucket
+         * @description It is taken in the background; read it until `state` is no longer `creating`. An account keeps at most 20 besides the scheduled ones. Each counts as one stream and as storage of the account.
          */
         post: operations["createSnapshot"];
         delete?: never;
@@ -3338,6 +3475,72 @@ export interface paths {
         options?: never;
         head?: never;
         patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/snapshots/{snapshot}/content": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Download a snapshot
+         * @description A ZIP file with `backup.json` and `stream.arc.s2`: unpack it into a folder for `nats stream restore`. It is streamed, and the connection is cut if the snapshot proves damaged. Audited.
+         */
+        get: operations["downloadSnapshot"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/snapshot-schedules": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List snapshot schedules */
+        get: operations["listSnapshotSchedules"];
+        put?: never;
+        /**
+         * Schedule snapshots of a stream or bucket
+         * @description A stream has at most one schedule, and an account 20.
+         */
+        post: operations["createSnapshotSchedule"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/snapshot-schedules/{stream}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a snapshot schedule */
+        get: operations["getSnapshotSchedule"];
+        put?: never;
+        post?: never;
+        /**
+         * Delete a snapshot schedule
+         * @description Its snapshots stay. A new schedule of the same stream counts them as its own.
+         */
+        delete: operations["deleteSnapshotSchedule"];
+        options?: never;
+        head?: never;
+        /**
+         * Change a snapshot schedule
+         * @description A lower `keep` takes effect after the next successful run.
+         */
+        patch: operations["updateSnapshotSchedule"];
         trace?: never;
     };
     "/v1/staff/clusters": {
@@ -4917,7 +5120,7 @@ export interface components {
             leaf_urls: string[];
         };
         /** @enum {string} */
-        FindingKind: "ack_wait_too_short" | "redelivery_storm" | "no_max_deliver" | "no_dead_letters" | "abandoned_consumer" | "dropping_unread" | "refused_publishes" | "no_byte_limit" | "memory_in_production" | "one_replica_in_production" | "no_replica_to_spare" | "edge_site_flapping" | "credential_unused" | "credential_expiring";
+        FindingKind: "ack_wait_too_short" | "redelivery_storm" | "no_max_deliver" | "no_dead_letters" | "abandoned_consumer" | "dropping_unread" | "refused_publishes" | "no_byte_limit" | "memory_in_production" | "one_replica_in_production" | "no_replica_to_spare" | "edge_site_flapping" | "credential_unused" | "credential_expiring" | "dead_letters_waiting" | "origin_stalled" | "edge_site_disconnected";
         /** @description What a finding or an alert is about. */
         FindingTarget: {
             /** @enum {string} */
@@ -4949,6 +5152,11 @@ export interface components {
             permission: components["schemas"]["Permission"];
             /** @description Set for a fix that deletes or revokes: the name that the request must repeat. */
             confirm: string | null;
+            /**
+             * Format: int64
+             * @description The proposed byte limit, for a fix whose size the request may choose.
+             */
+            max_bytes: number | null;
         };
         FindingDismissal: {
             /** Format: date-time */
@@ -5022,6 +5230,8 @@ export interface components {
             unused_after: string;
             /** @description How early a credential's expiry is reported. The default is 336h. */
             expiring_within: string;
+            /** @description How long an edge site may be disconnected, or a stalled mirror or source behind. The default is 2m. */
+            outage_after: string;
         };
         AdvisorSettingsPatch: {
             /** @description How long an event such as a dropped message counts. From 1s to 24h; the default is 15m. */
@@ -5042,12 +5252,19 @@ export interface components {
             unused_after?: string | null;
             /** @description How early a credential's expiry is reported. The default is 336h. */
             expiring_within?: string | null;
+            /** @description How long an edge site may be disconnected, or a stalled mirror or source behind. The default is 2m. */
+            outage_after?: string | null;
         };
         FixRequest: {
             /** @description The id of one of the finding's fixes; without it, the first. */
             fix?: string;
             /** @description The fix's `confirm`, where it has one. */
             confirm?: string;
+            /**
+             * Format: int64
+             * @description Replaces the fix's `max_bytes`. It must exceed the stream's size and its present limit.
+             */
+            max_bytes?: number;
         };
         FixResult: {
             /** @description False for a dry run. */
@@ -5071,9 +5288,9 @@ export interface components {
             organization_id: string;
             name: components["schemas"]["Slug"];
             /** @enum {string} */
-            type: "email" | "webhook";
+            type: "email" | "webhook" | "slack" | "pagerduty";
             email: string | null;
-            /** @description Without its path for a caller who lacks accounts:write in the organisation. */
+            /** @description Without its path for a caller who lacks accounts:write in the organisation. Null for email and slack. */
             url: string | null;
             enabled: boolean;
             /** @description False while an e-mail address is neither a member's nor confirmed. */
@@ -5089,20 +5306,28 @@ export interface components {
         NotificationChannelCreate: {
             name: components["schemas"]["Slug"];
             /** @enum {string} */
-            type: "email" | "webhook";
+            type: "email" | "webhook" | "slack" | "pagerduty";
             /** @description For the type email. */
             email?: string;
-            /** @description For the type webhook: https, on a public address. */
+            /** @description For the type webhook: https, on a public address. For pagerduty: the integration's URL, such as https://events.pagerduty.com/v2/enqueue. */
             url?: string;
             enabled?: boolean;
+            /** @description For the type slack: the URL of an incoming webhook. It is never returned. */
+            slack_url?: string;
+            /** @description For the type pagerduty: the key of an Events API v2 integration. It is never returned, and a new url needs it again. */
+            routing_key?: string;
         };
         NotificationChannelPatch: {
             name?: components["schemas"]["Slug"];
             /** @description For the type email. */
             email?: string;
-            /** @description For the type webhook: https, on a public address. */
+            /** @description For the type webhook: https, on a public address. For pagerduty: the integration's URL, such as https://events.pagerduty.com/v2/enqueue. */
             url?: string;
             enabled?: boolean | null;
+            /** @description For the type slack: the URL of an incoming webhook. It is never returned. */
+            slack_url?: string;
+            /** @description For the type pagerduty: the key of an Events API v2 integration. It is never returned, and a new url needs it again. */
+            routing_key?: string;
         };
         NotificationChannelPage: {
             data: components["schemas"]["NotificationChannel"][];
@@ -5146,7 +5371,7 @@ export interface components {
             account_id: string;
             name: components["schemas"]["Slug"];
             enabled: boolean;
-            /** @description For a rule without a metric. Empty means every kind. */
+            /** @description For a rule without a metric. Empty means every warning and critical finding. */
             findings: components["schemas"]["FindingKind"][];
             /** @description Null for a rule on findings. */
             metric: components["schemas"]["AlertMetric"] | null;
@@ -5174,11 +5399,13 @@ export interface components {
             /** Format: date-time */
             updated_at: string;
             etag: components["schemas"]["ETag"];
+            /** @description Why the rule cannot fire in the account as it is now. Empty also when the broker could not tell. */
+            warnings: string[];
         };
         AlertRuleCreate: {
             name: components["schemas"]["Slug"];
             enabled?: boolean;
-            /** @description For a rule without a metric. Empty means every kind. */
+            /** @description For a rule without a metric. Empty means every warning and critical finding. */
             findings?: components["schemas"]["FindingKind"][];
             /** @description Null for a rule on findings. */
             metric?: components["schemas"]["AlertMetric"] | null;
@@ -5205,7 +5432,7 @@ export interface components {
         AlertRulePatch: {
             name?: components["schemas"]["Slug"];
             enabled?: boolean | null;
-            /** @description For a rule without a metric. Empty means every kind. */
+            /** @description For a rule without a metric. Empty means every warning and critical finding. */
             findings?: components["schemas"]["FindingKind"][] | null;
             /** @description Null for a rule on findings. */
             metric?: components["schemas"]["AlertMetric"] | null;
@@ -5258,6 +5485,15 @@ export interface components {
         AlertPage: {
             data: components["schemas"]["Alert"][];
             page: components["schemas"]["Page"];
+        };
+        AuditVerification: {
+            /** @description How many events are intact, counted from the first. */
+            verified: number;
+            /** @description Of the last intact event. */
+            hash: string;
+            more: boolean;
+            /** @description The first event that was changed or follows a gap. */
+            broken_event_id: string | null;
         };
         /**
          * @description ISO 4217 code. Amounts are integers in its minor unit: 2900 USD is $29.00, 2900 JPY is ¥2,900.
@@ -5502,10 +5738,14 @@ export interface components {
              * @description In the minor unit of the currency.
              */
             total: number;
+            /** @description How the limits of the accounts that the caller may see would change, by their present use. */
+            account_limits?: components["schemas"]["AccountLimitChange"][];
             feasible: boolean;
             excess: components["schemas"]["Excess"][];
             /** @description What prevents the change, as sentences for the user. */
             blockers: string[];
+            /** @description Consequences that do not prevent the change, as sentences for the user. */
+            warnings?: string[];
         };
         UsagePoint: {
             /** Format: date-time */
@@ -5549,13 +5789,17 @@ export interface components {
             unit: string;
             /** @description In `unit`. */
             quantity: string;
-            /** @description In `unit`. */
+            /** @description The `quantity` at which the present plan's allowance ends: `plan_included`, plus the egress or storage used on earlier plans this month. 0 without an allowance. */
             included: string;
             /**
              * Format: int64
              * @description In the minor unit of the currency.
              */
             amount: number;
+            /** @description The use since the present plan began, within this month. A decimal number in `unit`. */
+            plan_quantity?: string;
+            /** @description The present plan's allowance for its part of the month, as it is billed. A decimal number in `unit`. */
+            plan_included?: string;
         };
         UsageSummaryProject: {
             project_id: string | null;
@@ -5866,7 +6110,7 @@ export interface components {
             complete: boolean;
             etag: components["schemas"]["ETag"];
         };
-        /** @description Replaces the profile: a field that is left out is emptied. */
+        /** @description Replaces the profile: a field that is left out is emptied. New text that invoices cannot print, and a malformed European VAT id, get 422. */
         BillingProfilePut: {
             legal_name?: string | null;
             address_line1?: string | null;
@@ -5938,6 +6182,8 @@ export interface components {
             /** Format: date-time */
             created_at: string;
             etag: components["schemas"]["ETag"];
+            /** @description Set if the budget restricts and the plan's monthly fee alone uses it up. */
+            warning?: string | null;
         };
         BudgetPage: {
             data: components["schemas"]["Budget"][];
@@ -7628,6 +7874,13 @@ export interface components {
             position: string | null;
             end: components["schemas"]["TailEnd"] | null;
         };
+        /** @description Each is a web or `mailto:` address, or null if the operator has set none. */
+        OperatorLinks: {
+            support: string | null;
+            status: string | null;
+            terms: string | null;
+            privacy: string | null;
+        };
         Payload: {
             /** @enum {string} */
             encoding: "utf8" | "base64";
@@ -7723,7 +7976,7 @@ export interface components {
         };
         MessageSend: {
             subject: string;
-            /** @description Names and values in ASCII. */
+            /** @description Names are ASCII. Values are any text without control characters. */
             headers?: {
                 [key: string]: string[];
             };
@@ -7939,6 +8192,38 @@ export interface components {
         AuditEventPage: {
             data: components["schemas"]["AuditEvent"][];
             page: components["schemas"]["Page"];
+        };
+        OrganizationClose: {
+            /** @description The organisation's name, as a confirmation. */
+            name: string;
+        };
+        /** @description A limit of an account that a change of plan raises or lowers. Tiers are added up; -1 is unlimited. */
+        AccountLimitChange: {
+            account_id: string;
+            account_name: string;
+            limit: components["schemas"]["LimitName"];
+            /** Format: int64 */
+            from: number;
+            /** Format: int64 */
+            to: number;
+        };
+        NameChange: {
+            name: string;
+        };
+        PasswordChange: {
+            current_password: string;
+            password: string;
+        };
+        EmailChange: {
+            /** Format: email */
+            email: string;
+            current_password: string;
+        };
+        EmailConfirm: {
+            /** Format: email */
+            email: string;
+            current_password: string;
+            code: string;
         };
         Project: {
             /** @example proj_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
@@ -8631,6 +8916,7 @@ export interface components {
             /** @description Where members start to sign in through the provider. */
             sign_in_url: string;
             etag: components["schemas"]["ETag"];
+            required_domain: string | null;
         };
         SsoPut: {
             /**
@@ -8641,6 +8927,8 @@ export interface components {
             client_id: string;
             /** @description Never shown. May be left out while issuer and client id stay the same. */
             client_secret?: string | null;
+            /** @description Admits only identities whose claim `hd`, the Google Workspace domain, is this. Left out, it stays while the issuer does. An empty string lifts it. */
+            required_domain?: string | null;
         };
         SignInPolicy: {
             /** @description Sessions must come through the provider. An owner may use a password with a second factor instead. */
@@ -8810,6 +9098,8 @@ export interface components {
              */
             taken_at: string | null;
             etag: components["schemas"]["ETag"];
+            /** @description Whether a schedule took it, and so may delete it. */
+            scheduled: boolean;
         };
         SnapshotRestore: {
             stream: string;
@@ -8828,17 +9118,17 @@ export interface components {
         };
         StreamSnapshotCreate: {
             /**
-             * @description Not the stream of a bucket.
+             * @description A stream, or the `stream_name` of a bucket.
              * @example ORDERS
              */
             stream: string;
             description?: string;
-            /** @description Whether consumers and their positions are kept. Left out: true. */
+            /** @description Whether consumers and their positions are kept. Left out: true for a stream, false for a bucket. */
             include_consumers?: boolean;
         };
         SnapshotRestoreRequest: {
             /**
-             * @description No stream may have it.
+             * @description No stream may have it. A bucket's snapshot becomes the bucket again, with all its settings, under the snapshot's `stream`, or a plain stream under another name.
              * @example ORDERS_COPY
              */
             name: string;
@@ -8846,6 +9136,76 @@ export interface components {
             subjects?: string[];
             /** @description Keeps subjects, subject transform, republish, mirror, sources, schedules and `max_age`. Left out, the stream has none of them. */
             keep_settings?: boolean;
+        };
+        SnapshotSchedule: {
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string;
+            /**
+             * @description A stream, or the `stream_name` of a bucket.
+             * @example ORDERS
+             */
+            stream: string;
+            /**
+             * @description The time between runs, from `1h` to `744h`.
+             * @example 24h
+             */
+            every: string;
+            /**
+             * Format: date-time
+             * @description Runs are at this time and at each multiple of `every` after it. It may be in the past. Without it, the first run is one interval after the creation.
+             */
+            start_at: string | null;
+            /** @description How many of its snapshots stay after a successful run. An account's schedules keep at most 100 together. */
+            keep: number;
+            include_consumers: boolean;
+            /** Format: date-time */
+            next_at: string;
+            /** @description Its newest snapshot. After a failed run this has the state `failed` and an `error`. */
+            last_snapshot: components["schemas"]["StreamSnapshot"] | null;
+            /** Format: date-time */
+            created_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        SnapshotSchedulePage: {
+            data: components["schemas"]["SnapshotSchedule"][];
+            page: components["schemas"]["Page"];
+        };
+        SnapshotScheduleCreate: {
+            /**
+             * @description A stream, or the `stream_name` of a bucket.
+             * @example ORDERS
+             */
+            stream: string;
+            /**
+             * @description The time between runs, from `1h` to `744h`.
+             * @example 24h
+             */
+            every: string;
+            /**
+             * Format: date-time
+             * @description Runs are at this time and at each multiple of `every` after it. It may be in the past. Without it, the first run is one interval after the creation.
+             */
+            start_at?: string | null;
+            /** @description How many of its snapshots stay after a successful run. An account's schedules keep at most 100 together. */
+            keep: number;
+            /** @description Whether consumers and their positions are kept. Left out: true for a stream, false for a bucket. */
+            include_consumers?: boolean;
+        };
+        SnapshotSchedulePatch: {
+            /**
+             * @description The time between runs, from `1h` to `744h`.
+             * @example 24h
+             */
+            every?: string;
+            /**
+             * Format: date-time
+             * @description Runs are at this time and at each multiple of `every` after it. It may be in the past. Without it, the first run is one interval after the creation.
+             */
+            start_at?: string | null;
+            /** @description How many of its snapshots stay after a successful run. An account's schedules keep at most 100 together. */
+            keep?: number;
+            /** @description Whether consumers and their positions are kept. Left out: true for a stream, false for a bucket. */
+            include_consumers?: boolean | null;
         };
         StaffClusters: {
             clusters: components["schemas"]["StaffCluster"][];
@@ -9026,6 +9386,8 @@ export interface components {
             reason: string;
             /** Format: date-time */
             expires_at?: string | null;
+            /** @description The tenant has transferred this amount. It is booked as cash, needs no approval and cannot expire. */
+            prepaid?: boolean;
         };
         MarkPaidRequest: {
             /**
@@ -11469,6 +11831,32 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["AlertPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    verifyAuditEvents: {
+        parameters: {
+            query?: {
+                after?: number;
+            };
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AuditVerification"];
                 };
             };
             default: components["responses"]["Problem"];
@@ -14857,6 +15245,28 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    getOperatorLinks: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OperatorLinks"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     listMessages: {
         parameters: {
             query?: {
@@ -15690,6 +16100,143 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["AuditEventPage"];
                 };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    closeOrganization: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["OrganizationClose"];
+            };
+        };
+        responses: {
+            /** @description Closed */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    changeName: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NameChange"];
+            };
+        };
+        responses: {
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    changePassword: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PasswordChange"];
+            };
+        };
+        responses: {
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    changeEmail: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["EmailChange"];
+            };
+        };
+        responses: {
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    confirmEmail: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["EmailConfirm"];
+            };
+        };
+        responses: {
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             default: components["responses"]["Problem"];
         };
@@ -17854,6 +18401,208 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["StreamSnapshot"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    downloadSnapshot: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                snapshot: components["parameters"]["Snapshot"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/zip": string;
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listSnapshotSchedules: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SnapshotSchedulePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createSnapshotSchedule: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SnapshotScheduleCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SnapshotSchedule"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getSnapshotSchedule: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SnapshotSchedule"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteSnapshotSchedule: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Deleted */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    updateSnapshotSchedule: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["SnapshotSchedulePatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SnapshotSchedule"] | components["schemas"]["DryRun"];
                 };
             };
             default: components["responses"]["Problem"];
