@@ -2,7 +2,7 @@ import { useState } from 'react';
 import { useBilledHours } from '../../api/billing';
 import type { Invoice, InvoiceLine } from '../../api/billing-types';
 import { hourText, periodText } from '../../lib/billing/calendar';
-import { decimalText, type Meter, rawQuantity } from '../../lib/billing/meters';
+import { decimalText, type Meter, rawQuantity, roundedQuantity } from '../../lib/billing/meters';
 import { money, unitPrice } from '../../lib/money';
 import { RowButton } from '../../ui/RowButton';
 import { BillingRead, MoreRows, SumRow } from './parts';
@@ -54,8 +54,8 @@ function arithmetic(line: InvoiceLine, currency: string): string {
   const unit = line.unit ?? '';
   return [
     line.period_start && line.period_end && periodText(line.period_start, line.period_end),
-    line.meter && line.quantity && `${decimalText(line.quantity)} ${unit}`,
-    line.meter && line.included && `${decimalText(line.included)} included`,
+    line.meter && line.quantity && `${roundedQuantity(line.quantity)} ${unit}`,
+    line.meter && line.included && `${roundedQuantity(line.included)} included`,
     line.meter && line.unit_price && `unit price ${unitPrice(line.unit_price, currency)}`,
   ]
     .filter(Boolean)

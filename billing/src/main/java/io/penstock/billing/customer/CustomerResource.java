@@ -25,6 +25,7 @@ public class CustomerResource {
     private final Currencies currencies;
     private final Bodies bodies;
     private final Event<CustomerChanged> changes;
+    private final Printable printable;
 
     CustomerResource(
             Transactions transactions,
@@ -32,13 +33,15 @@ public class CustomerResource {
             Customers customers,
             Currencies currencies,
             Bodies bodies,
-            Event<CustomerChanged> changes) {
+            Event<CustomerChanged> changes,
+            Printable printable) {
         this.transactions = transactions;
         this.directory = directory;
         this.customers = customers;
         this.currencies = currencies;
         this.bodies = bodies;
         this.changes = changes;
+        this.printable = printable;
     }
 
     @PUT
@@ -62,7 +65,7 @@ public class CustomerResource {
             Customer customer = customers.get(org);
             BillingProfile before = BillingProfile.of(customer);
             Etags.check(ifMatch, before.etag());
-            form.writeTo(customer, currencies.offered());
+            form.writeTo(customer, currencies.offered(), printable);
             if (!customer.currency.equals(before.currency())) {
                 changes.fire(new CustomerChanged(customer, Change.CURRENCY));
             }

@@ -29,17 +29,33 @@ record ProfileForm(
     private static final Pattern TAX_ID = Pattern.compile("[A-Z0-9][A-Z0-9 ./&+*-]{3,}");
 
     /** Throws on the first field that is not allowed; the caller's transaction then undoes the rest. */
-    void writeTo(Customer customer, List<String> currencies) {
-        customer.legalName = Texts.line("legal_name", legalName, MAX_LINE);
-        customer.addressLine1 = Texts.line("address_line1", addressLine1, MAX_LINE);
-        customer.addressLine2 = Texts.line("address_line2", addressLine2, MAX_LINE);
-        customer.postalCode = Texts.line("postal_code", postalCode, MAX_CODE);
-        customer.city = Texts.line("city", city, MAX_LINE);
-        customer.region = Texts.line("region", region, MAX_LINE);
-        customer.poNumber = Texts.line("po_number", poNumber, MAX_CODE);
+    void writeTo(Customer customer, List<String> currencies, Printable printable) {
+        customer.legalName = printed("legal_name", legalName, MAX_LINE, customer.legalName, printable);
+        customer.addressLine1 = printed("address_line1", addressLine1, MAX_LINE, customer.addressLine1, printable);
+        customer.addressLine2 = printed("address_line2", addressLine2, MAX_LINE, customer.addressLine2, printable);
+        customer.postalCode = printed("postal_code", postalCode, MAX_CODE, customer.postalCode, printable);
+        customer.city = printed("city", city, MAX_LINE, customer.city, printable);
+        customer.region = printed("region", region, MAX_LINE, customer.region, printable);
+        customer.poNumber = printed("po_number", poNumber, MAX_CODE, customer.poNumber, printable);
         customer.emails = Texts.emails("emails", emails, MAX_EMAILS);
         writeTaxFields(customer);
         writeCurrency(customer, currencies);
+    }
+
+    /** An issued invoice cannot be corrected, so new text must be printable. Text that is already stored may stay. */
+    private static String printed(String field, String text, int maxLength, String stored, Printable printable) {
+        String clean = Texts.line(field, text, maxLength);
+        if (clean != null && !clean.equals(stored)) {
+            for (int character : clean.codePoints().toArray()) {
+                if (!printable.prints(character)) {
+                    throw Problem.invalid(
+                            field,
+                            "invoices cannot print \"%c\" (U+%04X); use a spelling in Latin letters"
+                                    .formatted(character, character));
+                }
+            }
+        }
+        return clean;
     }
 
     private void writeTaxFields(Customer customer) {
@@ -52,6 +68,9 @@ record ProfileForm(
             throw Problem.invalid("tax_id", "at least four letters or digits are needed, such as DE123456789");
         }
         if (!Objects.equals(newTaxId, customer.taxId) || !Objects.equals(newCountry, customer.country)) {
+            if (newTaxId != null) {
+                VatIds.check(newTaxId, newCountry);
+            }
             customer.taxStatus = newTaxId == null ? TaxStatus.NONE : TaxStatus.UNVERIFIED;
         }
         customer.country = newCountry;

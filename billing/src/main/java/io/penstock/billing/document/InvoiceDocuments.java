@@ -1,5 +1,6 @@
 package io.penstock.billing.document;
 
+import io.penstock.billing.customer.Printable;
 import io.penstock.billing.invoice.InvoiceView;
 import io.penstock.billing.invoice.Invoices;
 import io.penstock.billing.store.Sql;
@@ -17,12 +18,13 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 /** Renders an invoice's PDF or CSV on the first request and serves the stored bytes ever after. */
 @Startup
 @ApplicationScoped
-public class InvoiceDocuments {
+public class InvoiceDocuments implements Printable {
     private static final long MAX_WAIT_SECONDS = 20;
 
     private final Transactions transactions;
     private final Sql sql;
     private final Invoices invoices;
+    private final Fonts fonts;
     private final InvoicePdf pdf;
 
     /** One rendering at a time bounds the processor time and memory that downloads take. */
@@ -45,7 +47,13 @@ public class InvoiceDocuments {
         this.transactions = transactions;
         this.sql = sql;
         this.invoices = invoices;
-        this.pdf = new InvoicePdf(new Fonts(fallbackFont));
+        this.fonts = new Fonts(fallbackFont);
+        this.pdf = new InvoicePdf(fonts);
+    }
+
+    @Override
+    public boolean prints(int codePoint) {
+        return fonts.prints(codePoint);
     }
 
     /** Call this outside any transaction. Fails with 404 unless the invoice is the organisation's. */

@@ -9,7 +9,6 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.Locale;
-import java.util.Objects;
 
 /** Lays an invoice out as XHTML. It shows only what never changes after issue, so no payments and no status. */
 final class InvoicePage {
@@ -101,10 +100,10 @@ final class InvoicePage {
                     .element("div", "", line.description())
                     .element("div", "small", period(line.periodStart(), line.periodEnd()))
                     .tags("</td><td class='number'>")
-                    .element("div", "", quantity(line.quantity(), line.unit()))
-                    .element("div", "small", line.included() == null ? null : line.included() + " included")
+                    .element("div", "", LineFigures.quantity(line))
+                    .element("div", "small", LineFigures.included(line))
                     .tags("</td>")
-                    .element("td", "number", Objects.toString(line.unitPrice(), ""))
+                    .element("td", "number", LineFigures.unitPrice(line, invoice.currency()))
                     .element(
                             "td",
                             "number",
@@ -130,10 +129,6 @@ final class InvoicePage {
                 .element("td", "", name)
                 .element("td", "number", Money.format(amount, invoice.currency()))
                 .tags("</tr>");
-    }
-
-    private static String quantity(String quantity, String unit) {
-        return quantity == null || unit == null ? quantity : quantity + " " + unit;
     }
 
     private static String date(Instant time) {

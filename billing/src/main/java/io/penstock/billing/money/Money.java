@@ -38,4 +38,11 @@ public final class Money {
     public static String format(long minor, String currency) {
         return major(minor, currency).toPlainString() + " " + currency;
     }
+
+    /** A unit price with all its digits, and at least those of the minor unit: {@code 4.70} or {@code 0.085}. */
+    public static String price(BigDecimal major, String currency) {
+        BigDecimal exact = major.stripTrailingZeros();
+        return exact.setScale(Math.max(exact.scale(), exponent(currency)), RoundingMode.UNNECESSARY)
+                .toPlainString();
+    }
 }

@@ -114,7 +114,7 @@ public record RatedUsage(
     private String subject() {
         MeterTerms terms = terms();
         String packages = terms.pricing() == MeterTerms.Pricing.PACKAGE
-                ? " (" + PlanView.decimal(firstPrice()) + " " + currency + " for each started "
+                ? " (" + Money.price(firstPrice(), currency) + " " + currency + " for each started "
                         + PlanView.decimal(terms.packageSize()) + ")"
                 : "";
         return item.meter().label() + " on " + phase.plan().name() + ", " + Wording.month(item.period()) + packages;

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -37,11 +38,25 @@ class RenderingTest {
         String text = text(PDF.render(invoice("Zakłady Жук €", "EUR", 2), "INV-000006"));
         assertThat(text)
                 .contains("Invoice INV-000007", "Zakłady Жук €", "90-001 Łódź", "Poland", "Tax ID: PL1234567890")
-                .contains("2027-01-01 to 2027-01-31", "Corrects INV-000006", "237.123456 GB", "100 included", "0.09")
+                .contains("2027-01-01 to 2027-01-31", "Corrects INV-000006", "237.123 GB", "100 included", "0.09")
                 .contains("Subtotal 24.68 EUR", "Tax (23%) 5.68 EUR", "Credit applied -5.00 EUR", "Total 25.36 EUR")
                 .contains("IBAN DE00 1234")
                 .doesNotContain("#", "U+");
         assertThat(text(PDF.render(invoice("A", "JPY", 1), null))).contains("Total 1018 JPY");
+    }
+
+    @Test
+    void writesDaysRoundedQuantitiesAndMoney() {
+        assertThat(figures("0.117263292", "month", null, "185")).containsExactly("3.64 of 31 days", null, "185.00 a month");
+        assertThat(figures("-0.5", "month", null, null)).containsExactly("-15.5 of 31 days", null, "");
+        assertThat(figures("1", "month", null, "4.7")).containsExactly("1 month", null, "4.70 a month");
+        assertThat(figures("0.000000012", "GB", "117.265531661", "0.085"))
+                .containsExactly("under 0.001 GB", "117.265 included", "0.085");
+    }
+
+    private static List<String> figures(String quantity, String unit, String included, String price) {
+        var line = new InvoiceView.Line("", LineKind.USAGE, "", null, START, END, quantity, unit, included, price, 0, 0);
+        return Arrays.asList(LineFigures.quantity(line), LineFigures.included(line), LineFigures.unitPrice(line, "EUR"));
     }
 
     @Test
