@@ -24,6 +24,7 @@ var Budget = &engine.Kind{
 	Identity:     []string{"organization", "id"},
 	CreateSchema: "BudgetWrite", PatchSchema: "BudgetWrite", ObjectSchema: "Budget",
 	Example: "such as acme/monthly",
+	Plan:    warnOfFee,
 	Create:  createBudget,
 	Change:  changeBudget,
 	Shape:   func(object api.Object) api.Object { return withMoney(object, "amount", "spent", "forecast") },
@@ -44,6 +45,26 @@ var Budget = &engine.Kind{
 		createdAt(),
 		timeouts(),
 	},
+}
+
+// warnOfFee warns of a restricting budget that the monthly fee alone uses up. Without an answer from billing it stays silent.
+func warnOfFee(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {
+	action := textOf(step.Plan, "action")
+	amount, err := quantity.ParseMoney(textOf(step.Plan, "amount"))
+	if err != nil || action == "" || action == "alert" || step.Plan["project"] != nil || env.Ready() != nil {
+		return nil
+	}
+	subscription, err := Subscription.Load(ctx, env, step.Plan)
+	if err != nil {
+		return nil
+	}
+	plan, _ := subscription.Body["plan"].(api.Object)
+	fee, err := quantity.ParseMoney(api.Text(withMoney(plan, "price"), "price"))
+	if err == nil && fee.Currency == amount.Currency && amount.Minor <= fee.Minor {
+		step.Warnings = append(step.Warnings, fmt.Sprintf("The plan's fee of %s alone uses up this budget, so %s holds from the first day "+
+			"of every full month, and the fee is still charged. Raise the amount above the fee.", fee, action))
+	}
+	return nil
 }
 
 func createBudget(ctx context.Context, env *engine.Env, k *engine.Kind, plan kind.Values, body api.Object) (*api.Answer, error) {

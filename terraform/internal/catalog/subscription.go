@@ -115,6 +115,10 @@ func previewSubscription(ctx context.Context, env *engine.Env, step *engine.Plan
 	case "downgrade":
 		step.Warnings = append(step.Warnings, fmt.Sprintf("The downgrade to %s takes effect at %s.", key, api.Text(preview, "effective_at")))
 	}
+	warnings, _ := preview["warnings"].([]any)
+	for _, warning := range warnings {
+		step.Warnings = append(step.Warnings, fmt.Sprint(warning))
+	}
 	// The same apply may complete the billing profile or lower a limit, so these are no errors yet.
 	blockers, _ := preview["blockers"].([]any)
 	for _, blocker := range blockers {

@@ -65,6 +65,18 @@ func TestPlanSaysWhatAnUpgradeCosts(t *testing.T) {
 	}
 }
 
+func TestPlanWarnsOfABudgetThatTheFeeUsesUp(t *testing.T) {
+	f := serve(t)
+	f.AssignPlan("developer")
+	state := kind.Values{"id": "bud_1", "organization": contract.OrganizationID, "name": "cap", "amount": "90.00 USD", "action": "alert"}
+	for amount, want := range map[string]bool{"29 USD": true, "29.01 USD": false} {
+		got := warnings(t, f, catalog.Budget, state, kind.Values{"name": "cap", "amount": amount, "action": "stop_all"}, nil)
+		if strings.Contains(got, "fee of 29.00 USD") != want {
+			t.Errorf("for %s the plan says %q", amount, got)
+		}
+	}
+}
+
 func TestBillingProfileKeepsWhatIsNotConfigured(t *testing.T) {
 	f := serve(t)
 	f.Change(contract.ProfilePath, map[string]any{"city": "Łódź"})

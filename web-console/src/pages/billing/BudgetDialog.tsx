@@ -1,4 +1,5 @@
 import { useState } from 'react';
+import { useSubscription } from '../../api/billing';
 import type { Budget, UsageSummary } from '../../api/billing-types';
 import { api } from '../../api/client';
 import { useProjects } from '../../api/resources';
@@ -17,6 +18,18 @@ interface Props {
   budget: Budget | null;
   summary: UsageSummary;
   onClose: () => void;
+}
+
+/** Warns of a restricting budget for the whole organisation that the plan's fee alone uses up. */
+function FeeNote({ org, amount, effect }: { org: string; amount: number; effect?: string }) {
+  const plan = useSubscription(org).data?.plan;
+  if (!plan || amount > plan.price) return null;
+  return (
+    <Note tone="watch" title="The plan's fee alone uses up this budget.">
+      {plan.name} costs {money(plan.price, plan.currency)} a month, so the budget acts from the first day of every full
+      month. {effect} The fee is still charged.
+    </Note>
+  );
 }
 
 export function BudgetDialog({ budget, summary, onClose }: Props) {
@@ -95,6 +108,9 @@ export function BudgetDialog({ budget, summary, onClose }: Props) {
         <Note tone="watch" title="This amount is already spent.">
           The budget acts as soon as you save it. {effect}
         </Note>
+      ) : null}
+      {body && form.action !== 'alert' && !form.project ? (
+        <FeeNote org={org} amount={body.amount} effect={effect} />
       ) : null}
     </FormDialog>
   );

@@ -10,7 +10,7 @@ import { Button } from '../../ui/Button';
 import { ErrorLine } from '../../ui/ErrorPanel';
 import { FormDialog } from '../../ui/FormDialog';
 import { StateMark } from '../../ui/StateMark';
-import { Empty } from '../../ui/states';
+import { Empty, Note } from '../../ui/states';
 import { CopyTerraform } from '../../ui/Terraform';
 import { BudgetBar } from './BudgetBar';
 import { BudgetDialog } from './BudgetDialog';
@@ -63,6 +63,11 @@ function BudgetItem({ budget, onEdit }: { budget: Budget; onEdit: () => void }) 
           budget={budget}
           name={budget.project_id ? `Project ${project?.name ?? budget.project_id}` : 'Whole organisation'}
         />
+        {budget.warning ? (
+          <Note tone="watch" title="This budget is too low for the plan.">
+            <span className="break">{budget.warning}</span>
+          </Note>
+        ) : null}
       </div>
       <div className="stack">
         <dl className="pairs">

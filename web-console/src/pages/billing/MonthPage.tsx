@@ -81,7 +81,11 @@ function Allowances({ org, summary }: Props) {
   if (summary.meters.length === 0) return <p className="ink2">This plan has no allowances.</p>;
   return (
     <div className="stack" style={{ gap: 16 }}>
-      {summary.meters.map(({ meter, unit, quantity, included, amount }) => {
+      {summary.meters.map(({ meter, unit, amount, ...use }) => {
+        const quantity = use.plan_quantity ?? use.quantity;
+        const included = use.plan_included ?? use.included;
+        const all =
+          quantity === use.quantity ? '' : `, ${roundedQuantity(use.quantity)} ${unit} counting earlier plans`;
         const ofPlan = planned.find((entry) => entry.meter === meter);
         const capped = ofPlan?.capped ?? false;
         const prorated = ofPlan && Number(ofPlan.included) !== Number(included) ? ' (prorated)' : '';
@@ -94,13 +98,14 @@ function Allowances({ org, summary }: Props) {
         if (Number(included) <= 0) {
           return (
             <p key={meter}>
-              {name} <span className="small ink3">{`${roundedQuantity(quantity)} ${unit}${cost}`}</span>
+              {name} <span className="small ink3">{`${roundedQuantity(quantity)} ${unit}${all}${cost}`}</span>
             </p>
           );
         }
         return (
           <LevelRow key={meter} name={name} percent={(Number(quantity) / Number(included)) * 100} warns={capped}>
             {roundedQuantity(quantity)} of {decimalText(included, 3)} {unit} included{prorated}
+            {all}
             {cost}
             {capped ? '; publishing stops when it is used up' : ''}
           </LevelRow>

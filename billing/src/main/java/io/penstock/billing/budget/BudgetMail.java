@@ -6,6 +6,7 @@ import io.penstock.billing.money.Money;
 import io.penstock.billing.store.Ids;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.math.BigDecimal;
+import java.util.Objects;
 
 /** The mails about budgets and the capped allowance. */
 @ApplicationScoped
@@ -28,13 +29,22 @@ class BudgetMail {
                         + Money.format(expected, budget.currency) + "." + outlook(budget));
     }
 
-    void enforced(Budget budget, long spent) {
+    /** {@code feeWarning} is null unless the plan's fee alone uses the budget up. */
+    void enforced(Budget budget, long spent, String feeWarning) {
+        String end = Objects.requireNonNullElse(
+                feeWarning, "This ends when you raise or delete the budget, or when the next month starts.");
         send(
                 budget,
                 "is spent and now enforced",
                 status(budget, spent) + " From now on " + effect(budget) + ". No data is deleted.\n\n"
-                        + "This ends when you raise or delete the budget, or when the next month starts. "
-                        + "You can also lift it for 24 hours.");
+                        + end
+                        + " You can also lift it for 24 hours.");
+    }
+
+    /** Sent once a month for each wording of the warning. */
+    void usedUpByFee(Budget budget, String warning) {
+        String key = "budget-fee:" + budget.id + ":" + budget.period + ":" + warning.hashCode();
+        send(budget, key, "will be used up by the plan's fee", warning);
     }
 
     void allowanceNearlyUsed(String orgId, BillingPeriod period, int percent, BigDecimal gigabytes) {
@@ -70,9 +80,13 @@ class BudgetMail {
 
     /** The budget's own state keeps a mail from being repeated, so each gets a new key. */
     private void send(Budget budget, String what, String text) {
+        send(budget, Ids.next("budget"), what, text);
+    }
+
+    private void send(Budget budget, String key, String what, String text) {
         notices.sendOptional(
                 budget.orgId,
-                Ids.next("budget"),
+                key,
                 "Budget \"" + budget.name + "\" " + what,
                 text + "\n\nBudgets: " + notices.link("/orgs/" + budget.orgId + "/billing/budgets") + "\n",
                 budget.recipients);
@@ -90,7 +104,7 @@ class BudgetMail {
         return " While it is spent and not lifted, " + effect(budget) + ".";
     }
 
-    private static String effect(Budget budget) {
+    static String effect(Budget budget) {
         String where = budget.projectId == null ? " in any of your accounts" : " in the project's accounts";
         return switch (budget.action) {
             case ALERT -> "nothing is restricted" + where;

@@ -44,6 +44,7 @@ public class BudgetResource {
     private final Bodies bodies;
     private final Caller caller;
     private final BillingClock clock;
+    private final FeeWarnings feeWarnings;
 
     BudgetResource(
             Transactions transactions,
@@ -53,7 +54,8 @@ public class BudgetResource {
             Customers customers,
             Bodies bodies,
             Caller caller,
-            BillingClock clock) {
+            BillingClock clock,
+            FeeWarnings feeWarnings) {
         this.transactions = transactions;
         this.store = store;
         this.evaluation = evaluation;
@@ -62,6 +64,7 @@ public class BudgetResource {
         this.bodies = bodies;
         this.caller = caller;
         this.clock = clock;
+        this.feeWarnings = feeWarnings;
     }
 
     @GET
@@ -72,7 +75,7 @@ public class BudgetResource {
         return transactions.tenant(org, () -> {
             Spending spending = spendings.of(org);
             List<BudgetView> views = store.all(org).stream()
-                    .map(budget -> BudgetView.of(budget, spending))
+                    .map(budget -> view(budget, spending))
                     .sorted(Comparator.comparing(BudgetView::cursor))
                     .filter(view -> cursor == null || view.cursor().compareTo(cursor) > 0)
                     .toList();
@@ -92,7 +95,7 @@ public class BudgetResource {
             List<Budget> budgets = store.all(org);
             for (Budget budget : budgets) {
                 if (requestKey != null && requestKey.equals(budget.requestKey)) {
-                    return BudgetView.of(budget, spendings.of(org));
+                    return view(budget, spendings.of(org));
                 }
             }
             if (budgets.size() >= MAX_BUDGETS) {
@@ -101,7 +104,7 @@ public class BudgetResource {
             Budget budget = Budget.create(org, customers.get(org).currency, clock.now());
             budget.requestKey = requestKey;
             form.writeTo(budget, customers.projects(org));
-            return BudgetView.of(budget, evaluation.after(org, spending -> {
+            return view(budget, evaluation.after(org, spending -> {
                 Evaluation.arm(budget, spending);
                 store.add(budget);
             }));
@@ -112,7 +115,7 @@ public class BudgetResource {
     @GET
     @Path("/orgs/{org}/budgets/{id}")
     public Response get(@PathParam("org") String org, @PathParam("id") String id) {
-        return answer(transactions.tenant(org, () -> BudgetView.of(store.get(org, id), spendings.of(org))));
+        return answer(transactions.tenant(org, () -> view(store.get(org, id), spendings.of(org))));
     }
 
     @PUT
@@ -125,7 +128,7 @@ public class BudgetResource {
         BudgetForm form = bodies.read(body, BudgetForm.class);
         return answer(transactions.change(org, () -> {
             Budget budget = current(org, id, ifMatch);
-            return BudgetView.of(budget, evaluation.after(org, spending -> rewrite(budget, form, spending)));
+            return view(budget, evaluation.after(org, spending -> rewrite(budget, form, spending)));
         }));
     }
 
@@ -166,7 +169,7 @@ public class BudgetResource {
             if (budget.action == Action.ALERT) {
                 throw Problem.conflict("This budget only sends mails, so there is nothing to lift.");
             }
-            return BudgetView.of(budget, evaluation.after(org, spending -> {
+            return view(budget, evaluation.after(org, spending -> {
                 evaluation.settleNow(budget, spending);
                 budget.liftedUntil = spending.now().plus(LIFT);
             }));
@@ -177,6 +180,10 @@ public class BudgetResource {
         Budget budget = store.get(org, id);
         Etags.check(ifMatch, Etags.of(budget.version));
         return budget;
+    }
+
+    private BudgetView view(Budget budget, Spending spending) {
+        return BudgetView.of(budget, spending, feeWarnings.of(budget).orElse(null));
     }
 
     private static Response answer(BudgetView view) {

@@ -18,10 +18,11 @@ public record BudgetView(
         long forecast,
         List<Integer> fired,
         boolean enforced,
+        String warning,
         Instant liftedUntil,
         Instant createdAt,
         String etag) {
-    static BudgetView of(Budget budget, Spending spending) {
+    static BudgetView of(Budget budget, Spending spending, String warning) {
         return new BudgetView(
                 budget.id,
                 budget.name,
@@ -35,6 +36,7 @@ public record BudgetView(
                 spending.expected(budget.projectId),
                 budget.period.equals(spending.period().toString()) ? budget.fired : List.of(),
                 budget.enforced,
+                warning,
                 budget.isLifted(spending.now()) ? budget.liftedUntil : null,
                 budget.createdAt,
                 Etags.of(budget.version));

@@ -36,6 +36,7 @@ class Evaluation {
     private final Credits credits;
     private final BudgetRestrictions restrictions;
     private final Event<BudgetRestrictionChanged> changes;
+    private final FeeWarnings feeWarnings;
 
     Evaluation(
             BudgetStore store,
@@ -47,7 +48,8 @@ class Evaluation {
             BudgetMail mail,
             Credits credits,
             BudgetRestrictions restrictions,
-            Event<BudgetRestrictionChanged> changes) {
+            Event<BudgetRestrictionChanged> changes,
+            FeeWarnings feeWarnings) {
         this.store = store;
         this.spendings = spendings;
         this.subscriptions = subscriptions;
@@ -58,6 +60,7 @@ class Evaluation {
         this.credits = credits;
         this.restrictions = restrictions;
         this.changes = changes;
+        this.feeWarnings = feeWarnings;
     }
 
     Spending run(String orgId) {
@@ -110,7 +113,7 @@ class Evaluation {
         List<Integer> reached = budget.thresholdsReachedBy(spent);
         if (enforce && !budget.enforced) {
             budget.settleAt = now.plus(SETTLING);
-            mail.enforced(budget, spent);
+            mail.enforced(budget, spent, feeWarnings.of(budget).orElse(null));
         } else if (!budget.fired.containsAll(reached)) {
             mail.thresholdReached(budget, reached.getLast(), spent);
         }
@@ -121,6 +124,7 @@ class Evaluation {
                 .toList();
         if (!enforce) {
             arm(budget, spending);
+            feeWarnings.of(budget).ifPresent(warning -> mail.usedUpByFee(budget, warning));
         }
         if (!budget.forecastFired
                 && spent < budget.amount

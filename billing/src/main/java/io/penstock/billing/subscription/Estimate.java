@@ -20,8 +20,22 @@ public record Estimate(
     /** {@code meter} is null for a fee. */
     public record Line(String description, String meter, long amount) {}
 
-    /** {@code quantity} and {@code included} are decimal numbers in {@code unit}. */
-    public record Meter(String meter, String unit, String quantity, String included, long amount) {}
+    /**
+     * Quantities are decimal numbers in {@code unit}.
+     *
+     * @param quantity the use in the whole month
+     * @param included the value of {@code quantity} at which the present plan's allowance ends; 0 without an allowance
+     * @param planQuantity the use on the present plan
+     * @param planIncluded the present plan's allowance for its part of the month
+     */
+    public record Meter(
+            String meter,
+            String unit,
+            String quantity,
+            String included,
+            String planQuantity,
+            String planIncluded,
+            long amount) {}
 
     public long total() {
         return lines.stream().mapToLong(Line::amount).sum();

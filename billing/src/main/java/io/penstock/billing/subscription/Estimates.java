@@ -21,6 +21,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
 
@@ -83,14 +84,23 @@ public class Estimates {
                 all.stream().filter(use -> use.item().meter() == meter).toList();
         BinaryOperator<BigDecimal> combine = meter == PricedMeter.CONNECTIONS ? BigDecimal::max : BigDecimal::add;
         BigDecimal cap = meter == PricedMeter.EGRESS ? egressCap(present) : null;
+        Optional<RatedUsage> onPlan = rated.stream()
+                .filter(use -> use.phase().number() == present.number())
+                .findFirst();
+        BigDecimal quantity = rated.stream().map(RatedUsage::quantity).reduce(BigDecimal.ZERO, combine);
+        BigDecimal planQuantity = onPlan.map(RatedUsage::quantity).orElse(BigDecimal.ZERO);
+        BigDecimal allowance = cap != null ? cap : onPlan.map(RatedUsage::included).orElse(BigDecimal.ZERO);
+        // What an earlier plan left of its allowance is gone, and what was used on it does not count against this one.
+        BigDecimal included = meter == PricedMeter.CONNECTIONS || allowance.signum() == 0
+                ? allowance
+                : allowance.add(quantity).subtract(planQuantity);
         return new Estimate.Meter(
                 meter.key(),
                 meter.unit(),
-                PlanView.decimal(rated.stream().map(RatedUsage::quantity).reduce(BigDecimal.ZERO, combine)),
-                PlanView.decimal(
-                        cap != null
-                                ? cap
-                                : rated.stream().map(RatedUsage::included).reduce(BigDecimal.ZERO, combine)),
+                PlanView.decimal(quantity),
+                PlanView.decimal(included),
+                PlanView.decimal(planQuantity),
+                PlanView.decimal(allowance),
                 rated.stream().mapToLong(RatedUsage::amount).sum());
     }
 

@@ -42,6 +42,7 @@ public class SubscriptionResource {
     private final PlanChanges changes;
     private final Entitled entitled;
     private final Bodies bodies;
+    private final PlanWarnings warnings;
 
     record Choice(@NotBlank String plan) {}
 
@@ -69,7 +70,8 @@ public class SubscriptionResource {
             long total,
             boolean feasible,
             List<Excess> excess,
-            List<String> blockers) {}
+            List<String> blockers,
+            List<String> warnings) {}
 
     record PreviewLine(String description, long amount) {}
 
@@ -82,7 +84,8 @@ public class SubscriptionResource {
             Quotes quotes,
             PlanChanges changes,
             Entitled entitled,
-            Bodies bodies) {
+            Bodies bodies,
+            PlanWarnings warnings) {
         this.transactions = transactions;
         this.catalog = catalog;
         this.customers = customers;
@@ -92,6 +95,7 @@ public class SubscriptionResource {
         this.changes = changes;
         this.entitled = entitled;
         this.bodies = bodies;
+        this.warnings = warnings;
     }
 
     @GET
@@ -174,6 +178,7 @@ public class SubscriptionResource {
                 draft.total(),
                 quote.refusals().stream().noneMatch(refusal -> refusal.code().equals("plan_not_feasible")),
                 quote.excess(),
-                quote.refusals().stream().map(Problem::getMessage).toList());
+                quote.refusals().stream().map(Problem::getMessage).toList(),
+                warnings.of(customer.orgId, quote.target()));
     }
 }

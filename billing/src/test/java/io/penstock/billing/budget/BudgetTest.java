@@ -201,6 +201,35 @@ class BudgetTest extends BudgetTestBase {
         assertThat(restrictions()).isEmpty();
     }
 
+    @Test
+    void restrictingBudgetAtOrBelowTheFullFeeWarnsBeforeItActs() {
+        clock.moveTo(month.end().minus(3, DAYS));
+        org = newOrg("pro");
+        assertThat(create(19_901, "stop_all").get("warning").isNull()).isTrue();
+        assertThat(create(19_900, "alert").get("warning").isNull()).isTrue();
+
+        JsonNode budget = create(19_900, "stop_all");
+        send(GB);
+
+        assertThat(budget.path("warning").asText()).contains("199.00 USD", "clients cannot connect");
+        assertThat(restrictions()).isEmpty();
+        assertThat(mailSubjects(org)).containsExactly("Budget \"Cap\" will be used up by the plan's fee");
+    }
+
+    @Test
+    void upgradeWarnsOfABudgetThatTheNewFeeUsesUp() {
+        clock.moveTo(month.end().minus(3, DAYS));
+        create(15_000, "stop_all");
+        completeProfile(org, "US", "USD");
+        JsonNode preview = api().get(org.path("/subscription/preview?plan=pro")).expect(200);
+        assertThat(preview.at("/warnings/0").asText()).contains("199.00 USD", "150.00 USD");
+
+        api().put(org.path("/subscription"), "{\"plan\":\"pro\"}").expect(200);
+        runEvaluator(Evaluation.PAUSE_IF_ALERTING.toSeconds());
+
+        assertThat(mailSubjects(org)).contains("Budget \"Cap\" will be used up by the plan's fee");
+    }
+
     private long creditBalance() {
         return api().get(org.path("/usage/summary"))
                 .expect(200)
