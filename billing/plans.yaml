@@ -18,13 +18,17 @@ bank_transfer_instructions: |
 
 payment_terms_days: 14
 
-# minimum_charge: a smaller amount is carried to the next invoice.
+# What an organisation that has never paid needs for a paid plan. invoice (the default): nothing, it pays afterwards.
+# payment: a card, or a month's fee in advance. approval: staff assign the plan.
+# first_paid_plan: payment
+
+# minimum_charge: a smaller amount is carried to the next invoice. Stripe checks its own minimum in your payout currency.
 # credit_approval_above: a larger credit needs a second staff member.
 currencies:
-  USD: { minimum_charge: 0.50, credit_approval_above: 500 }
-  EUR: { minimum_charge: 0.50, credit_approval_above: 500 }
-  GBP: { minimum_charge: 0.30, credit_approval_above: 400 }
-  JPY: { minimum_charge: 50, credit_approval_above: 75000 }
+  USD: { minimum_charge: 1.00, credit_approval_above: 500 }
+  EUR: { minimum_charge: 1.00, credit_approval_above: 500 }
+  GBP: { minimum_charge: 1.00, credit_approval_above: 400 }
+  JPY: { minimum_charge: 150, credit_approval_above: 75000 }
 
 # By the customer's country. A country without a rate is not taxed. Which rates apply depends on where the seller is
 # registered, so none is shipped. The two below only show the form.

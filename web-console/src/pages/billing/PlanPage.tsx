@@ -3,62 +3,18 @@ import { usePlans, useSubscription } from '../../api/billing';
 import type { Plan, Subscription } from '../../api/billing-types';
 import { api } from '../../api/client';
 import { dayText } from '../../lib/billing/calendar';
-import { excessText, limitText, PLAN_LIMITS } from '../../lib/billing/limits';
-import { decimalText, meterName, priceLines } from '../../lib/billing/meters';
-import { money } from '../../lib/money';
+import { excessText } from '../../lib/billing/limits';
 import { Button } from '../../ui/Button';
 import { ErrorLine } from '../../ui/ErrorPanel';
 import { Section } from '../../ui/Page';
 import { StateMark } from '../../ui/StateMark';
 import { CopyTerraform } from '../../ui/Terraform';
 import { BillingHead, BillingRead } from './parts';
+import { PlanColumn } from './PlanColumn';
 import { PlanDialog } from './PlanDialog';
+import { usePlanToFinish } from './PlanNotices';
 import { useChange } from './use-change';
 import { useOrg } from './use-org';
-
-function PlanColumn({ plan, current, children }: { plan: Plan; current: boolean; children: React.ReactNode }) {
-  return (
-    <section className={current ? 'plan current' : 'plan'} aria-label={`${plan.name} plan`}>
-      <div>
-        <h2 className="h2">{plan.name}</h2>
-        <p className="reading">
-          {money(plan.price, plan.currency)}
-          <span className="unit">a month</span>
-        </p>
-        <p className="small ink2">
-          {plan.description} {plan.trial_days > 0 && !current ? `A first trial lasts ${plan.trial_days} days.` : null}
-        </p>
-      </div>
-      <div className="line">{children}</div>
-      <dl>
-        {plan.meters.map((meter) => (
-          <div key={meter.meter}>
-            <dt>{meterName(meter.meter)}</dt>
-            <dd>
-              {decimalText(meter.included)} {meter.unit === 'connections' ? '' : meter.unit} included
-              {priceLines(meter, plan.currency).map((line) => (
-                <div key={line} className="tiny ink3">
-                  {line}
-                </div>
-              ))}
-            </dd>
-          </div>
-        ))}
-      </dl>
-      <div>
-        <h3 className="label">Limits</h3>
-        <dl>
-          {PLAN_LIMITS.map(({ name, label }) => (
-            <div key={name}>
-              <dt>{label}</dt>
-              <dd>{limitText(name, plan.limits[name] ?? -1)}</dd>
-            </div>
-          ))}
-        </dl>
-      </div>
-    </section>
-  );
-}
 
 function Scheduled({ subscription: { plan, scheduled, etag } }: { subscription: Subscription }) {
   const { org, readOnly } = useOrg();
@@ -107,13 +63,15 @@ function Comparison({ subscription }: { subscription: Subscription }) {
   const { readOnly } = useOrg();
   const { plan: own, scheduled } = subscription;
   const query = usePlans(own.currency);
-  const [chosen, setChosen] = useState<Plan | null>(null);
+  const toFinish = usePlanToFinish();
+  const [chosenKey, setChosen] = useState(toFinish === own.key ? null : toFinish);
   return (
     <BillingRead query={query} what="plans">
       {({ data: offered }) => {
         // The organisation's own version stands in for the newest one; its plan may also not be public.
         const plans = [...offered.filter((plan) => plan.key !== own.key), own].sort((a, b) => a.price - b.price);
         const free = offered.find((plan) => plan.default);
+        const chosen = offered.find((plan) => plan.key === chosenKey);
         const action = (plan: Plan) => {
           if (plan !== own && plan.key === scheduled?.plan)
             return <StateMark state="work">From {dayText(scheduled.effective_at)}</StateMark>;
@@ -122,7 +80,7 @@ function Comparison({ subscription }: { subscription: Subscription }) {
               <Button
                 look={plan.price > own.price ? 'primary' : 'plain'}
                 blocked={readOnly}
-                onClick={() => setChosen(plan)}
+                onClick={() => setChosen(plan.key)}
               >
                 Change to {plan.name}
               </Button>
@@ -132,7 +90,7 @@ function Comparison({ subscription }: { subscription: Subscription }) {
             <>
               <StateMark state="steady">Current plan</StateMark>
               {free && own.price > 0 && scheduled?.plan !== free.key ? (
-                <Button look="ghost" className="to-end" blocked={readOnly} onClick={() => setChosen(free)}>
+                <Button look="ghost" className="to-end" blocked={readOnly} onClick={() => setChosen(free.key)}>
                   Cancel subscription
                 </Button>
               ) : null}

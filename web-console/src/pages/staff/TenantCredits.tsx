@@ -60,8 +60,37 @@ function GrantDialog({ tenant, onClose }: TenantDialogProps) {
   );
 }
 
+function PrepaymentDialog({ tenant, onClose }: TenantDialogProps) {
+  const [typed, setTyped] = useState('');
+  const amount = readPositiveMoney(typed, tenant.currency);
+  return (
+    <StaffDialog
+      act="Record prepayment"
+      lead={`For a bank transfer from ${tenant.name} that has no invoice yet. It pays the next invoices, and the tenant gets a mail.`}
+      text={{ label: 'Reference', help: 'The tenant sees it.' }}
+      problem={problemOf(amount)}
+      content={[typed]}
+      onClose={onClose}
+      send={async (reason, header) => {
+        const payment = { amount: valueOf(amount) ?? 0, reason, prepaid: true };
+        const params = { path: { org: tenant.id }, header };
+        await api.POST('/v1/staff/tenants/{org}/credits', { params, body: payment });
+        return `Prepayment of ${money(payment.amount, tenant.currency)} recorded.`;
+      }}
+    >
+      <MoneyField
+        label="Amount"
+        currency={tenant.currency}
+        value={typed}
+        onChange={setTyped}
+        error={typed ? problemOf(amount) : null}
+      />
+    </StaffDialog>
+  );
+}
+
 export function TenantCredits({ detail: { tenant, credits } }: { detail: TenantDetail }) {
-  const [granting, setGranting] = useState(false);
+  const [dialog, setDialog] = useState<'grant' | 'prepayment' | null>(null);
   const { call, run, busy } = useChange();
   const approve = (credit: Credit) =>
     run(credit.id, async (header) => {
@@ -80,9 +109,14 @@ export function TenantCredits({ detail: { tenant, credits } }: { detail: TenantD
     </Button>
   );
   const grant = (
-    <Button size="compact" onClick={() => setGranting(true)}>
-      Grant credit
-    </Button>
+    <span className="line wrap">
+      <Button size="compact" onClick={() => setDialog('prepayment')}>
+        Record prepayment
+      </Button>
+      <Button size="compact" onClick={() => setDialog('grant')}>
+        Grant credit
+      </Button>
+    </span>
   );
   return (
     <Section title="Credits" end={grant}>
@@ -92,7 +126,8 @@ export function TenantCredits({ detail: { tenant, credits } }: { detail: TenantD
         <p className="ink2">No credit was granted.</p>
       )}
       {call.error ? <ErrorLine error={call.error} /> : null}
-      {granting ? <GrantDialog tenant={tenant} onClose={() => setGranting(false)} /> : null}
+      {dialog === 'grant' ? <GrantDialog tenant={tenant} onClose={() => setDialog(null)} /> : null}
+      {dialog === 'prepayment' ? <PrepaymentDialog tenant={tenant} onClose={() => setDialog(null)} /> : null}
     </Section>
   );
 }

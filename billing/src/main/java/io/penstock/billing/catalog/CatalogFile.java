@@ -1,6 +1,7 @@
 package io.penstock.billing.catalog;
 
 import io.penstock.billing.catalog.PriceBook.CurrencyTerms;
+import io.penstock.billing.catalog.PriceBook.FirstPaidPlan;
 import io.penstock.billing.catalog.PriceBook.Seller;
 import java.io.IOException;
 import java.io.InputStream;
@@ -8,6 +9,7 @@ import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Currency;
 import java.util.LinkedHashMap;
@@ -94,6 +96,7 @@ public final class CatalogFile {
                 "seller",
                 "bank_transfer_instructions",
                 "payment_terms_days",
+                "first_paid_plan",
                 "currencies",
                 "tax_rates",
                 "default_plan",
@@ -105,9 +108,18 @@ public final class CatalogFile {
                 root.required("bank_transfer_instructions").text(),
                 currencies,
                 Scalars.between(root.required("payment_terms_days"), 1, 365),
+                root.optional("first_paid_plan").map(CatalogFile::firstPaidPlan).orElse(FirstPaidPlan.INVOICE),
                 root.optional("tax_rates").map(CatalogFile::taxRates).orElse(Map.of()),
                 defaultPlan(root.required("default_plan"), plans),
                 plans);
+    }
+
+    private static FirstPaidPlan firstPaidPlan(YamlValue value) {
+        return Arrays.stream(FirstPaidPlan.values())
+                .filter(choice -> choice.name().equalsIgnoreCase(value.text()))
+                .findFirst()
+                .orElseThrow(() ->
+                        value.mistake("first_paid_plan is invoice, payment or approval, not `" + value.text() + "`"));
     }
 
     private static Seller seller(YamlValue seller) {

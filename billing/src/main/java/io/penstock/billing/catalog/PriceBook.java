@@ -16,12 +16,23 @@ public record PriceBook(
         String bankTransferInstructions,
         Map<String, CurrencyTerms> currencies,
         int paymentTermsDays,
+        FirstPaidPlan firstPaidPlan,
         Map<String, BigDecimal> taxRates,
         String defaultPlan,
         Map<String, List<PlanVersion>> plans) {
 
     /** The plan of organisations that existed before billing. Every catalogue has it. */
     public static final String UNLIMITED_PLAN = "unlimited";
+
+    /** What an organisation that has never paid needs to get a paid plan. */
+    public enum FirstPaidPlan {
+        /** Nothing: the plan starts at once and is invoiced. */
+        INVOICE,
+        /** A card, or a month's fee in advance. */
+        PAYMENT,
+        /** Staff assign the plan. */
+        APPROVAL
+    }
 
     public record Seller(String name, List<String> address, String country, String taxId) {}
 

@@ -32,7 +32,8 @@ public class Credits {
     /** The largest credit or payment, in minor units. */
     public static final long MAX_AMOUNT = 1_000_000_000_000L;
 
-    private static final int MAX_REASON_LENGTH = 200;
+    public static final int MAX_REASON_LENGTH = 200;
+
     private static final int MAX_EXPIRIES_PER_ROUND = 1_000;
     private static final Instant LATEST_EXPIRY = Instant.parse("9999-01-01T00:00:00Z");
 
@@ -106,10 +107,11 @@ public class Credits {
     }
 
     /** Keeps the organisation's own money as credit that never expires. The caller holds the organisation's lock. */
-    public void deposit(Customer customer, long amount, String reason, LedgerAccount from) {
+    public CreditView deposit(Customer customer, long amount, String reason, LedgerAccount from) {
         Credit credit = create(customer, amount, reason);
         entities.persist(credit);
         ledger.transfer(customer, credit.id, reason, from, CUSTOMER_CREDIT, amount);
+        return credit.view(clock.now());
     }
 
     private Credit create(Customer customer, long amount, String reason) {

@@ -21,6 +21,7 @@ public class Directory {
     private final Currencies currencies;
     private final Event<CustomerCreated> created;
     private final Event<CustomerChanged> changed;
+    private final Liabilities liabilities;
 
     Directory(
             Transactions transactions,
@@ -29,7 +30,8 @@ public class Directory {
             BillingClock clock,
             Currencies currencies,
             Event<CustomerCreated> created,
-            Event<CustomerChanged> changed) {
+            Event<CustomerChanged> changed,
+            Liabilities liabilities) {
         this.transactions = transactions;
         this.entities = entities;
         this.sql = sql;
@@ -37,6 +39,7 @@ public class Directory {
         this.currencies = currencies;
         this.created = created;
         this.changed = changed;
+        this.liabilities = liabilities;
     }
 
     /** Stores the entry in a transaction of its own. Returns false, and changes nothing, if a newer one is stored. */
@@ -50,7 +53,10 @@ public class Directory {
             customer.generation = entry.generation();
             customer.name = entry.name();
             customer.closed = entry.closed();
-            customer.ownerEmails = entry.ownerEmails();
+            // The last owners get the remaining invoices. The entry is sent again periodically, which then drops them.
+            if (known == null || !entry.ownerEmails().isEmpty() || !liabilities.owes(orgId)) {
+                customer.ownerEmails = entry.ownerEmails();
+            }
             customer.used = entry.used();
             entities.persist(customer);
             storeProjects(orgId, entry.projects());

@@ -26,6 +26,8 @@ import java.util.List;
 /** Corrects issued invoices with credit notes, in the caller's transaction and under the organisation's lock. */
 @ApplicationScoped
 class Corrections {
+    private static final String TOO_SMALL = "Too small for a card payment, carried over to the next invoice";
+
     private final InvoiceStore store;
     private final Issuer issuer;
     private final Credits credits;
@@ -53,12 +55,15 @@ class Corrections {
 
     /** The staff's note stays in the books; the customer does not see it. */
     void cancel(Customer customer, Invoice invoice, String note) {
-        List<Draft.Line> lines = store.lines(invoice).stream()
-                .map(line -> {
-                    LineKind kind = line.kind == LineKind.CARRIED_BALANCE ? line.kind : LineKind.CREDIT;
-                    return new Draft.Line(line.takenBack(kind, "Cancelled: ", line.amount), -line.tax);
-                })
-                .toList();
+        List<Draft.Line> lines = new ArrayList<>();
+        for (InvoiceLine line : store.lines(invoice)) {
+            LineKind kind = line.kind == LineKind.CARRIED_BALANCE ? line.kind : LineKind.CREDIT;
+            lines.add(new Draft.Line(line.takenBack(kind, "Cancelled: ", line.amount), -line.tax));
+        }
+        long carriedForward = invoice.total - invoice.amountPaid - invoice.amountDue();
+        if (carriedForward > 0) {
+            lines.add(Draft.carried("Cancelled: " + TOO_SMALL, carriedForward));
+        }
         Invoice creditNote = creditNote(customer, invoice, lines, -invoice.creditsApplied);
         credits.giveBack(invoice.id);
         if (invoice.amountPaid > 0) {
@@ -71,6 +76,14 @@ class Corrections {
         if (wasOpen) {
             settled.fire(new InvoiceSettled(invoice.orgId, invoice.id));
         }
+    }
+
+    void carryForward(Customer customer, Invoice invoice) {
+        Invoice creditNote = creditNote(customer, invoice, List.of(Draft.carried(TOO_SMALL, -invoice.amountDue())), 0);
+        invoice.status = Status.PAID;
+        invoice.paidAt = clock.now();
+        issuer.announce(creditNote);
+        settled.fire(new InvoiceSettled(invoice.orgId, invoice.id));
     }
 
     /** Spreads the amount over the invoice's charges and their tax, in proportion. */

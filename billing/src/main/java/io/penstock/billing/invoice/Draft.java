@@ -29,7 +29,7 @@ public record Draft(List<Line> lines, Tax treatment, long creditsApplied) {
         return new Draft(List.copyOf(lines), tax, applied);
     }
 
-    private static Line carried(String description, long amount) {
+    static Line carried(String description, long amount) {
         return new Line(new Charge(LineKind.CARRIED_BALANCE, description, null, null, amount, null), 0);
     }
 

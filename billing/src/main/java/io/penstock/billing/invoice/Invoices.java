@@ -119,6 +119,15 @@ public class Invoices {
         return view(invoice);
     }
 
+    /** Settles an open invoice with a credit note that moves what is due to the next invoice. */
+    public void carryForward(String orgId, String invoiceId) {
+        transactions.lock(orgId);
+        Invoice invoice = store.get(orgId, invoiceId);
+        if (invoice.amountDue() > 0) {
+            corrections.carryForward(customers.get(orgId), invoice);
+        }
+    }
+
     /** Issues a credit note for money that goes back to the customer. The caller sends the money. */
     public InvoiceView refund(String orgId, String invoiceId, long amount, String note) {
         Credits.requireAmount(amount);

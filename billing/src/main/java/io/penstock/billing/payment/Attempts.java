@@ -29,6 +29,7 @@ class Attempts {
 
     private static final Duration CANCEL_AFTER = Duration.ofHours(1);
     private static final Duration CANCEL_UPFRONT_AFTER = Duration.ofMinutes(2);
+    private static final Duration AUTHENTICATE_UPFRONT_WITHIN = Duration.ofMinutes(30);
 
     /** How long a successful upfront payment waits for its invoice before it is returned. */
     static final Duration APPLY_WITHIN = Duration.ofMinutes(10);
@@ -137,9 +138,15 @@ class Attempts {
                 || !payment.cardId.equals(entities.find(CardHolder.class, payment.orgId).cardId)
                 || (payment.invoiceId != null
                         && invoices.view(payment.orgId, payment.invoiceId).amountDue() < payment.amount);
-        String returnUrl =
-                payment.kind == Payment.Kind.CUSTOMER ? mails.invoicePage(payment.orgId, payment.invoiceId) : null;
-        return new Step(payment, payment.toCharge(returnUrl, cancel));
+        return new Step(payment, payment.toCharge(returnUrl(payment), cancel));
+    }
+
+    /** Null if the customer is not present. */
+    private String returnUrl(Payment payment) {
+        if (payment.planKey != null) {
+            return mails.planPage(payment.orgId) + "?finish=" + payment.planKey;
+        }
+        return payment.kind == Payment.Kind.CUSTOMER ? mails.invoicePage(payment.orgId, payment.invoiceId) : null;
     }
 
     /** Applies the provider's answer, under the organisation's lock. */
@@ -147,6 +154,9 @@ class Attempts {
         switch (result) {
             case ChargeResult.Prepared prepared -> payment.reference = prepared.reference();
             case ChargeResult.RequiresAction action -> {
+                if (payment.kind == Payment.Kind.UPFRONT && payment.state == Payment.State.PENDING) {
+                    payment.cancelAt = payment.createdAt.plus(AUTHENTICATE_UPFRONT_WITHIN);
+                }
                 payment.state = Payment.State.REQUIRES_ACTION;
                 payment.actionUrl = action.url();
             }
@@ -177,6 +187,12 @@ class Attempts {
         payment.actionUrl = null;
         payment.nextAt = null;
         if (failed.failure() == Failure.CANCELLED) {
+            return;
+        }
+        if (failed.code().equals(ChargeResult.TOO_SMALL)) {
+            if (payment.invoiceId != null) {
+                invoices.carryForward(payment.orgId, payment.invoiceId);
+            }
             return;
         }
         CardHolder holder = entities.find(CardHolder.class, payment.orgId);

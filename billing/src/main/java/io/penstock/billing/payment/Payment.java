@@ -48,6 +48,9 @@ public class Payment {
     /** Null until an upfront payment is applied. */
     public String invoiceId;
 
+    /** The plan that an upfront payment buys. */
+    public String planKey;
+
     @Enumerated(EnumType.STRING)
     public Kind kind;
 
@@ -67,6 +70,7 @@ public class Payment {
     public String actionUrl;
     public String failureCode;
     public String disputeStatus;
+    public Boolean disputeRefundable;
     public Instant disputedAt;
     public Instant createdAt;
 
@@ -78,6 +82,12 @@ public class Payment {
 
     boolean isUnresolved() {
         return state == State.PENDING || state == State.REQUIRES_ACTION;
+    }
+
+    boolean isHeldByDispute() {
+        return disputeStatus != null
+                && !PaymentAlerts.DISPUTE_WON.contains(disputeStatus)
+                && !Boolean.TRUE.equals(disputeRefundable);
     }
 
     boolean awaitsInvoice() {

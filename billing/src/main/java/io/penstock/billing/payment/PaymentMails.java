@@ -1,8 +1,10 @@
 package io.penstock.billing.payment;
 
+import io.penstock.billing.credit.CreditView;
 import io.penstock.billing.invoice.InvoiceView;
 import io.penstock.billing.mail.Notices;
 import io.penstock.billing.money.Money;
+import io.penstock.billing.payment.provider.ChargeResult;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -25,10 +27,10 @@ class PaymentMails {
         return switch (failureCode) {
             case "insufficient_funds" -> "The card has insufficient funds.";
             case "expired_card" -> "The card has expired. Enter another card.";
-            case "amount_too_small", "amount_too_large" ->
-                "This amount cannot be charged to a card. Pay by bank transfer.";
-            case "authentication_required", "payment_intent_authentication_failure" ->
-                "The bank asks you to authenticate the payment.";
+            case ChargeResult.TOO_SMALL -> "The amount is too small for a card and is added to your next invoice.";
+            case "amount_too_large" -> "This amount cannot be charged to a card. Pay by bank transfer.";
+            case "payment_intent_authentication_failure" -> "The authentication with your bank failed.";
+            case "authentication_required" -> "The bank asks you to authenticate the payment.";
             case "cancelled" -> "The payment was not completed, and the card was not charged. Try again.";
             default -> "The card was declined.";
         };
@@ -40,6 +42,19 @@ class PaymentMails {
 
     String detailsPage(String orgId) {
         return notices.link("/orgs/" + orgId + "/billing/details");
+    }
+
+    String planPage(String orgId) {
+        return notices.link("/orgs/" + orgId + "/billing/plan");
+    }
+
+    void receivedInAdvance(String orgId, CreditView credit) {
+        notices.send(
+                orgId,
+                "payment-received:" + credit.id(),
+                "Payment received in advance",
+                "We received %s. It pays your next invoices. If it is for a new plan, choose that plan now:\n\n%s\n"
+                        .formatted(Money.format(credit.amount(), credit.currency()), planPage(orgId)));
     }
 
     void received(Payment payment, InvoiceView before) {

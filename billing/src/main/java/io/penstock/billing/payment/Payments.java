@@ -4,6 +4,7 @@ import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.invoice.InvoiceView;
 import io.penstock.billing.invoice.Invoices;
+import io.penstock.billing.payment.provider.ChargeResult;
 import io.penstock.billing.store.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.web.Problem;
@@ -62,17 +63,19 @@ public class Payments {
      * Charges the card on file, in the customer's currency. Call this outside any transaction. A charge with the same
      * description that was never applied is used again, so repeating a broken-off upgrade does not charge twice.
      */
-    public UpfrontCharge chargeUpfront(String orgId, long amount, String description) {
+    public UpfrontCharge chargeUpfront(String orgId, String planKey, long amount, String description) {
         if (amount <= 0 || transactions.tenant(orgId, () -> card(orgId)).isEmpty()) {
             return new UpfrontCharge.NotByCard();
         }
-        // A request that broke off may have left a charge without an outcome.
-        transactions
-                .tenant(orgId, () -> attempts.unresolved(orgId, null))
-                .filter(earlier -> !clock.now().isBefore(earlier.cancelAt))
-                .ifPresent(earlier -> attempts.advance(orgId, earlier.id));
-        Payment payment =
-                attempts.advance(orgId, transactions.change(orgId, () -> beginUpfront(orgId, amount, description)));
+        Payment payment = resumeUpfront(orgId, planKey)
+                .orElseGet(() -> attempts.advance(
+                        orgId, transactions.change(orgId, () -> beginUpfront(orgId, planKey, amount, description))));
+        if (payment.state == Payment.State.REQUIRES_ACTION) {
+            return new UpfrontCharge.NeedsAuthentication(payment.actionUrl);
+        }
+        if (ChargeResult.TOO_SMALL.equals(payment.failureCode)) {
+            return new UpfrontCharge.NotByCard();
+        }
         if (payment.awaitsInvoice()) {
             return new UpfrontCharge.Paid(payment.id);
         }
@@ -80,13 +83,38 @@ public class Payments {
             return new UpfrontCharge.Refused(PaymentMails.explain(payment.failureCode)
                     + " Enter a card again, or remove it to pay by bank transfer. The plan is unchanged.");
         }
-        transactions.change(
-                orgId, () -> sql.update("update payment set cancel_at = ? where id = ?", clock.now(), payment.id));
+        abandon(payment);
         return new UpfrontCharge.Refused("The card provider did not confirm the payment. The plan is unchanged."
                 + " If the card was charged, your next try uses that payment, or the money goes back to the card.");
     }
 
-    private String beginUpfront(String orgId, long amount, String description) {
+    /**
+     * Looks at a charge that an earlier request left without an outcome. Returns it if it answers this request too: its
+     * authentication for the same plan is still open or has failed.
+     */
+    private Optional<Payment> resumeUpfront(String orgId, String planKey) {
+        Payment earlier =
+                transactions.tenant(orgId, () -> attempts.unresolved(orgId, null)).orElse(null);
+        if (earlier == null || (earlier.state == Payment.State.PENDING && clock.now().isBefore(earlier.cancelAt))) {
+            return Optional.empty();
+        }
+        boolean resumed = earlier.state == Payment.State.REQUIRES_ACTION && planKey.equals(earlier.planKey);
+        if (!resumed) {
+            abandon(earlier);
+        }
+        Payment payment = attempts.advance(orgId, earlier.id);
+        boolean declined = payment.state == Payment.State.FAILED && !payment.failureCode.equals("cancelled");
+        return resumed && (declined || payment.isUnresolved()) ? Optional.of(payment) : Optional.empty();
+    }
+
+    /** The next step cancels the charge unless the money has moved. */
+    private void abandon(Payment payment) {
+        transactions.change(
+                payment.orgId,
+                () -> sql.update("update payment set cancel_at = ? where id = ?", clock.now(), payment.id));
+    }
+
+    private String beginUpfront(String orgId, String planKey, long amount, String description) {
         String currency = customers.get(orgId).currency;
         for (Payment earlier : attempts.of(orgId, null)) {
             if (earlier.isUnresolved()) {
@@ -103,7 +131,9 @@ public class Payments {
             }
         }
         CardHolder card = usableCard(orgId, currency);
-        return attempts.begin(orgId, Payment.Kind.UPFRONT, null, amount, currency, description, card).id;
+        Payment payment = attempts.begin(orgId, Payment.Kind.UPFRONT, null, amount, currency, description, card);
+        payment.planKey = planKey;
+        return payment.id;
     }
 
     /** Books an upfront payment on the upgrade's invoice, in the transaction that changes the plan. */
@@ -189,6 +219,15 @@ public class Payments {
         if (invoice.amountDue() <= 0) {
             throw Problem.conflict("Nothing is due on " + invoice.number() + ".");
         }
+    }
+
+    public boolean takesCardsIn(String currency) {
+        return providers.takesCardsIn(currency);
+    }
+
+    /** Whether a card is on file that the bank has not declined for good. Runs in the caller's transaction. */
+    public boolean hasWorkingCard(String orgId) {
+        return card(orgId).filter(card -> !card.blocked).isPresent();
     }
 
     /** Empty also if the operator has taken Stripe's keys away: the organisation then pays by bank transfer. */

@@ -57,7 +57,7 @@ public class Refunds {
             if (payment.state != Payment.State.SUCCEEDED || part == 0) {
                 continue;
             }
-            if (payment.disputeStatus != null && !PaymentAlerts.DISPUTE_WON.contains(payment.disputeStatus)) {
+            if (payment.isHeldByDispute()) {
                 throw Problem.conflict("The card payment is disputed, so the bank already holds the money.");
             }
             if (payment.kind != Payment.Kind.BANK_TRANSFER && !providers.hasCards()) {

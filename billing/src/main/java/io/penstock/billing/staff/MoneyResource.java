@@ -4,6 +4,7 @@ import io.penstock.billing.credit.CreditView;
 import io.penstock.billing.credit.Credits;
 import io.penstock.billing.invoice.InvoiceView;
 import io.penstock.billing.invoice.Invoices;
+import io.penstock.billing.payment.AdvancePayments;
 import io.penstock.billing.payment.Payments;
 import io.penstock.billing.payment.Refunds;
 import io.penstock.billing.payment.RequestKeys;
@@ -31,6 +32,7 @@ public class MoneyResource {
     private final Invoices invoices;
     private final Payments payments;
     private final Refunds refunds;
+    private final AdvancePayments advances;
 
     MoneyResource(
             Transactions transactions,
@@ -40,7 +42,8 @@ public class MoneyResource {
             Credits credits,
             Invoices invoices,
             Payments payments,
-            Refunds refunds) {
+            Refunds refunds,
+            AdvancePayments advances) {
         this.transactions = transactions;
         this.bodies = bodies;
         this.caller = caller;
@@ -49,6 +52,7 @@ public class MoneyResource {
         this.invoices = invoices;
         this.payments = payments;
         this.refunds = refunds;
+        this.advances = advances;
     }
 
     @POST
@@ -62,7 +66,9 @@ public class MoneyResource {
                     org,
                     "credit",
                     key,
-                    () -> credits.grant(org, form.amount(), form.reason(), form.expiresAt(), caller.id())
+                    () -> form.prepaid()
+                            ? advances.record(org, form.amount(), form.reason()).id()
+                            : credits.grant(org, form.amount(), form.reason(), form.expiresAt(), caller.id())
                             .id());
             return credits.view(org, id);
         });

@@ -2,6 +2,7 @@ package io.penstock.billing.staff;
 
 import io.penstock.billing.credit.Credits;
 import io.penstock.billing.dunning.Suspension;
+import io.penstock.billing.web.Problem;
 import io.penstock.billing.web.Texts;
 import jakarta.validation.constraints.NotBlank;
 import jakarta.validation.constraints.NotNull;
@@ -39,7 +40,14 @@ final class StaffForms {
         }
     }
 
-    record Credit(@NotNull Long amount, String reason, Instant expiresAt) {}
+    record Credit(@NotNull Long amount, String reason, Instant expiresAt, Boolean prepaid) {
+        Credit {
+            prepaid = Boolean.TRUE.equals(prepaid);
+            if (prepaid && expiresAt != null) {
+                throw Problem.invalid("expires_at", "money that the tenant has paid cannot expire");
+            }
+        }
+    }
 
     record MarkPaid(Long amount, String reference) {
         MarkPaid {

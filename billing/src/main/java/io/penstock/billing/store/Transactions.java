@@ -34,6 +34,18 @@ public class Transactions {
         return run("app.worker", "on", work);
     }
 
+    /** Lets one query of the current transaction see all rows. The query must reveal only what the tenant may know. */
+    public <T> T acrossTenants(Supplier<T> query) {
+        String before = sql.first("select current_setting('app.worker', true)", row -> row.getString(1))
+                .orElse("");
+        set("app.worker", "on");
+        try {
+            return query.get();
+        } finally {
+            set("app.worker", before);
+        }
+    }
+
     /** Serialises an organisation's changes until the current transaction ends. Take it before reading their basis. */
     public void lock(String orgId) {
         sql.first("select pg_advisory_xact_lock(hashtextextended(?, 0))", row -> true, orgId);
@@ -41,8 +53,12 @@ public class Transactions {
 
     private <T> T run(String setting, String value, Supplier<T> work) {
         return QuarkusTransaction.requiringNew().call(() -> {
-            sql.first("select set_config(?, ?, true)", row -> true, setting, value);
+            set(setting, value);
             return work.get();
         });
+    }
+
+    private void set(String setting, String value) {
+        sql.first("select set_config(?, ?, true)", row -> true, setting, value);
     }
 }

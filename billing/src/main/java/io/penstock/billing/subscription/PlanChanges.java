@@ -15,6 +15,7 @@ import io.penstock.billing.web.Problem;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /** Changes of plan that a tenant or staff ask for. */
@@ -84,7 +85,15 @@ public class PlanChanges {
             return;
         }
         UpfrontCharge charge = payments.chargeUpfront(
-                orgId, first.dueNow(), "Upgrade to " + first.target().name());
+                orgId, first.target().key(), first.dueNow(), "Upgrade to " + first.target().name());
+        if (charge instanceof UpfrontCharge.NeedsAuthentication(String url)) {
+            throw Problem.of(
+                    402,
+                    "payment_failed",
+                    "Your bank asks you to authenticate the payment. Do that from the console's Plan page, then choose"
+                            + " the plan again. The card is charged only once.",
+                    Map.of("authentication_url", url));
+        }
         if (charge instanceof UpfrontCharge.Refused refused) {
             throw Problem.of(402, "payment_failed", refused.detail());
         }

@@ -36,6 +36,7 @@ class Quotes {
     private final Issuer issuer;
     private final Invoices invoices;
     private final TaxRates taxRates;
+    private final FirstPurchase firstPurchase;
 
     Quotes(
             Catalog catalog,
@@ -43,13 +44,15 @@ class Quotes {
             PlanSchedule schedule,
             Issuer issuer,
             Invoices invoices,
-            TaxRates taxRates) {
+            TaxRates taxRates,
+            FirstPurchase firstPurchase) {
         this.catalog = catalog;
         this.subscriptions = subscriptions;
         this.schedule = schedule;
         this.issuer = issuer;
         this.invoices = invoices;
         this.taxRates = taxRates;
+        this.firstPurchase = firstPurchase;
     }
 
     Quote quote(Customer customer, SubscriptionRow row, String planKey, Instant now) {
@@ -70,11 +73,14 @@ class Quotes {
                     "validation_failed",
                     "A paid plan needs a complete billing profile: legal name, address, city and country."));
         }
+        boolean upgrade = target.price(customer.currency) > present.price(customer.currency)
+                || (target.priced() && !present.priced());
+        if (upgrade || (target.priced() && row.trialEndsAt != null)) {
+            firstPurchase.refusal(customer, target).ifPresent(refusals::add);
+        }
         if (keep) {
             return new Quote(Action.KEEP, target, now, NO_CHARGE, List.of(), refusals);
         }
-        boolean upgrade = target.price(customer.currency) > present.price(customer.currency)
-                || (target.priced() && !present.priced());
         if (upgrade) {
             invoices.unpaid(customer.orgId).stream()
                     .filter(invoice -> !invoice.dueAt().isAfter(now))
@@ -146,7 +152,7 @@ class Quotes {
                 409,
                 "plan_not_feasible",
                 "The organisation is over these limits of the " + target.name() + " plan: " + Excess.describe(excess)
-                        + ". Lower the accounts' limits or remove what you do not need, then try again.",
+                        + ". Remove what you do not need (a stream counts with its max_bytes), then try again.",
                 Map.of("excess", excess));
     }
 }

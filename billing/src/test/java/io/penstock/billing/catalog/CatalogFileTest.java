@@ -230,4 +230,12 @@ class CatalogFileTest {
         assertThat(CheckCatalog.run(new String[] {file.toString()}, out, out)).isEqualTo(status);
         return bytes.toString(UTF_8).strip();
     }
+
+    @Test
+    void firstPaidPlanIsInvoicedUnlessTheFileNamesAnotherChoice() {
+        assertThat(parse(SHIPPED).book().firstPaidPlan()).isEqualTo(PriceBook.FirstPaidPlan.INVOICE);
+        assertThatThrownBy(() -> parse(edited("# first_paid_plan: payment", "first_paid_plan: card")))
+                .hasMessageStartingWith(at("# first_paid_plan", 0))
+                .hasMessageContaining("invoice, payment or approval");
+    }
 }

@@ -16,6 +16,7 @@ public class TestingCatalog {
     private final Catalog catalog;
     private final Map<String, String> versions = new LinkedHashMap<>();
     private final Map<String, Boolean> onSale = new LinkedHashMap<>();
+    private String firstPaidPlan = "invoice";
 
     TestingCatalog(Catalog catalog) {
         this.catalog = catalog;
@@ -45,7 +46,14 @@ public class TestingCatalog {
         load();
     }
 
+    /** Holds until {@link #withdraw}. */
+    public void firstPaidPlan(String choice) {
+        firstPaidPlan = choice;
+        load();
+    }
+
     public void withdraw() {
+        firstPaidPlan = "invoice";
         onSale.replaceAll((key, offered) -> false);
         load();
     }
@@ -60,6 +68,6 @@ public class TestingCatalog {
         versions.forEach(
                 (key, list) -> text.append("  %s: { name: Test, description: Test, public: %s, versions: [%s] }\n"
                         .formatted(key, onSale.get(key), list)));
-        return text.toString();
+        return text.toString().replace("# first_paid_plan: payment", "first_paid_plan: " + firstPaidPlan);
     }
 }

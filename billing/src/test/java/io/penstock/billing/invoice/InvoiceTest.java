@@ -109,15 +109,15 @@ class InvoiceTest extends InvoicingTest {
     void amountBelowTheMinimumIsCarriedWithItsTax() {
         Org org = withoutFee("NZ");
         addEgress(org, month.start(), "10.4");
-        addEgress(org, month.end(), "10.4");
+        addEgress(org, month.end(), "10.6");
 
         InvoiceView first = close(month, org);
         InvoiceView second = close(month.next(), org);
 
         assertThat(lines(first)).containsExactly("USAGE 40", "CARRIED_BALANCE -46");
         assertThat(first.status()).isEqualTo(Status.PAID);
-        assertThat(lines(second)).containsExactly("USAGE 40", "CARRIED_BALANCE 46");
-        assertThat(second.total()).isEqualTo(92);
+        assertThat(lines(second)).containsExactly("USAGE 60", "CARRIED_BALANCE 46");
+        assertThat(second.total()).isEqualTo(115);
         assertThat(balance(org, LedgerAccount.CARRIED)).isZero();
     }
 
@@ -377,5 +377,25 @@ class InvoiceTest extends InvoicingTest {
         assertThatThrownBy(() -> transactions.worker(
                         () -> sql.update("update invoice set org_id = ? where id = ?", other.id(), invoice.id())))
                 .hasMessageContaining("cannot be changed");
+    }
+
+    @Test
+    void reissueTakesBackWhatWasCarriedForward() {
+        Org org = customer("developer", "IS");
+        api().put(org.path("/billing-profile"), "{\"country\":\"IS\",\"tax_id\":\"IS123456\"}")
+                .expect(200);
+        InvoiceView taxed = close(month, org);
+        pay(org, taxed, taxed.total() - 10);
+        transactions.change(org.id(), () -> {
+            invoices.carryForward(org.id(), taxed.id());
+            return null;
+        });
+        assertThat(balance(org, LedgerAccount.CARRIED)).isEqualTo(10);
+
+        api().post("/staff/tenants/" + org.id() + "/actions/verify-tax-id", "{\"note\":\"Checked\"}")
+                .expect(200);
+
+        assertThat(balance(org, LedgerAccount.CARRIED)).isZero();
+        assertThat(creditBalance(org)).isEqualTo(taxed.tax() - 10);
     }
 }

@@ -92,7 +92,7 @@ class ChargeCrashTest extends PayingTest {
             long amount = 1000L + point;
             List<String> invoice = new ArrayList<>();
             killed = crashes.kill(point, () -> {
-                var paid = (UpfrontCharge.Paid) payments.chargeUpfront(org.id(), amount, "Upgrade");
+                var paid = (UpfrontCharge.Paid) payments.chargeUpfront(org.id(), "pro", amount, "Upgrade");
                 transactions.change(org.id(), () -> {
                     invoice.add(issueInTransaction(org, amount));
                     payments.applyUpfront(org.id(), paid.paymentId(), invoice.getFirst());
@@ -118,15 +118,15 @@ class ChargeCrashTest extends PayingTest {
 
     @Test
     void aRepeatedUpfrontChargeUsesTheEarlierPayment() {
-        UpfrontCharge first = payments.chargeUpfront(org.id(), 2900, "Upgrade");
-        assertThat(payments.chargeUpfront(org.id(), 2899, "Upgrade")).isEqualTo(first);
+        UpfrontCharge first = payments.chargeUpfront(org.id(), "pro", 2900, "Upgrade");
+        assertThat(payments.chargeUpfront(org.id(), "pro", 2899, "Upgrade")).isEqualTo(first);
         assertThat(stripe.charged(card)).containsExactly(2900L);
 
         stripe.decline(card, "insufficient_funds");
-        assertThat(payments.chargeUpfront(org.id(), 19900, "Another upgrade"))
+        assertThat(payments.chargeUpfront(org.id(), "max", 19900, "Another upgrade"))
                 .isInstanceOf(UpfrontCharge.Refused.class);
         worker.round();
         assertThat(stripe.refunded(card)).containsExactly(2900L);
-        assertThat(payments.chargeUpfront(payingOrg().id(), 2900, "Upgrade")).isEqualTo(new UpfrontCharge.NotByCard());
+        assertThat(payments.chargeUpfront(payingOrg().id(), "pro", 2900, "Upgrade")).isEqualTo(new UpfrontCharge.NotByCard());
     }
 }

@@ -266,6 +266,41 @@ class ChargeTest extends PayingTest {
     }
 
     @Test
+    void anInquiryAllowsARefundUntilItBecomesAChargeback() {
+        String invoice = issue(org, 2900);
+        worker.round();
+        String dispute = stripe.dispute(card);
+        stripe.updateDispute(dispute, "warning_needs_response", true);
+        deliver(stripe.takeWebhooks(card));
+        worker.round();
+        refund(invoice, 100, "a").expect(200);
+        worker.round();
+        assertThat(stripe.refunded(card)).containsExactly(100L);
+
+        stripe.updateDispute(dispute, "needs_response", false);
+        deliver(stripe.takeWebhooks(card));
+        worker.round();
+        refund(invoice, 100, "b").expect(409);
+    }
+
+    @Test
+    void anAmountBelowStripesMinimumMovesToTheNextInvoice() {
+        stripe.minimum(120);
+        String small = issue(org, 110);
+        worker.round();
+        assertThat(status(org, small)).isEqualTo("paid");
+        assertThat(standing(org)).isEqualTo("active none null");
+        assertThat(mails(org, "Payment failed")).isEmpty();
+
+        String partlyPaid = issue(org, 1000);
+        markPaid(org, partlyPaid, 1100L).expect(200);
+        assertThat(pay(org, partlyPaid).expect(402).toString()).contains("added to your next invoice");
+        issue(org, 2900);
+        worker.round();
+        assertThat(stripe.charged(card)).containsExactly(2910L);
+    }
+
+    @Test
     void anotherOrganisationReachesNeitherInvoiceNorCardNorRows() {
         String invoice = issue(org, 2900);
         Org other = payingOrg();

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.staff;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import io.penstock.controlplane.billingapi.Change;
@@ -87,9 +88,10 @@ public class TenantResource {
             Long amount,
 
             @NotBlank @Size(max = MAX_NOTE_CHARACTERS) String reason,
-            String expiresAt) {
+            String expiresAt,
+            @JsonInclude(JsonInclude.Include.NON_NULL) Boolean prepaid) {
         CreditCreate inUtc() {
-            return new CreditCreate(amount, reason, expiry(expiresAt));
+            return new CreditCreate(amount, reason, expiry(expiresAt), prepaid);
         }
     }
 
@@ -188,7 +190,10 @@ public class TenantResource {
     @Consumes("application/json")
     public Response createCredit(@PathParam("org") String org, byte[] body) {
         CreditCreate form = bodies.read(body, CreditCreate.class).inUtc();
-        Map<String, Object> details = Map.of("amount", form.amount(), "reason", form.reason());
+        Map<String, Object> details = new HashMap<>(Map.of("amount", form.amount(), "reason", form.reason()));
+        if (Boolean.TRUE.equals(form.prepaid())) {
+            details.put("prepaid", true);
+        }
         return changes.apply(org, new Change("POST", changes.path(org, "credits"), "credit.created", form, details));
     }
 

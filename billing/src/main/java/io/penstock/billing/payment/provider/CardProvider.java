@@ -43,7 +43,8 @@ public interface CardProvider extends PaymentProvider {
         record Entered(Card card) implements CardEntryState {}
     }
 
-    record Dispute(String id, String chargeReference, String status) {}
+    /** {@code refundable} is true during an inquiry, in which the bank has taken no money yet. */
+    record Dispute(String id, String chargeReference, String status, boolean refundable) {}
 
     /** An event only names the object that changed. Its state is always read from the provider. */
     record Event(String id, Subject subject, String objectId) {}

@@ -2,6 +2,9 @@ package io.penstock.billing.payment.provider;
 
 /** The state of a charge at its provider. */
 public sealed interface ChargeResult {
+    /** The failure code for an amount below the provider's minimum, which depends on the day's exchange rate. */
+    String TOO_SMALL = "amount_too_small";
+
     /** The provider knows the charge, and no money has moved. Store the reference before the next step. */
     record Prepared(String reference) implements ChargeResult {}
 

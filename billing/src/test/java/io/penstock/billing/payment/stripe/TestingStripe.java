@@ -67,6 +67,7 @@ public final class TestingStripe implements AutoCloseable {
     private final List<Request> requests = new ArrayList<>();
 
     private volatile Function<String, Fault> faults = request -> Fault.NONE;
+    private volatile long minimum;
     private volatile Runnable beforeAnswer = () -> {};
 
     public TestingStripe() {
@@ -105,7 +106,13 @@ public final class TestingStripe implements AutoCloseable {
         beforeAnswer = action;
     }
 
+    /** Refuses smaller charges, as Stripe does after converting them to the payout currency. */
+    public void minimum(long amount) {
+        minimum = amount;
+    }
+
     public void reset() {
+        minimum(0);
         faults(request -> Fault.NONE);
         beforeAnsweringConfirmations(() -> {});
     }
@@ -148,6 +155,22 @@ public final class TestingStripe implements AutoCloseable {
         if (text(intent, "status").equals("requires_action")) {
             succeed(intent);
         }
+    }
+
+    public synchronized void failAuthentication(String url) {
+        objects.get(last(url))
+                .put("status", "requires_payment_method")
+                .putObject("last_payment_error")
+                .put("code", "payment_intent_authentication_failure");
+    }
+
+    /** Where the bank's page at this URL sends the customer afterwards. */
+    public synchronized String returnUrl(String url) {
+        return objects.get(last(url)).at("/next_action/redirect_to_url/return_url").asText();
+    }
+
+    public synchronized void updateDispute(String id, String status, boolean refundable) {
+        publish("charge.dispute.updated", objects.get(id).put("status", status).put("is_charge_refundable", refundable));
     }
 
     /** Opens a dispute of the card's latest successful charge and returns its id. */
@@ -248,6 +271,9 @@ public final class TestingStripe implements AutoCloseable {
     }
 
     private Answer execute(String request, Map<String, String> form) {
+        if (request.equals("POST /v1/payment_intents") && Long.parseLong(form.get("amount")) < minimum) {
+            return error(400, "invalid_request_error", "amount_too_small");
+        }
         return switch (request) {
             case "POST /v1/customers" -> ok(create("cus", "customer"));
             case "POST /v1/checkout/sessions" -> {
@@ -304,6 +330,7 @@ public final class TestingStripe implements AutoCloseable {
                     .putObject("next_action")
                     .put("type", "redirect_to_url")
                     .putObject("redirect_to_url")
+                    .put("return_url", form.get("return_url"))
                     .put("url", url() + "/authenticate/" + text(intent, "id"));
             publish("payment_intent.requires_action", intent);
             return ok(intent);

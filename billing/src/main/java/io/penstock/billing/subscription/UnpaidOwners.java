@@ -1,0 +1,137 @@
+package io.penstock.billing.subscription;
+
+import io.penstock.billing.customer.Customer;
+import io.penstock.billing.customer.CustomerChanged;
+import io.penstock.billing.customer.Customers;
+import io.penstock.billing.customer.Liabilities;
+import io.penstock.billing.invoice.InvoiceIssued;
+import io.penstock.billing.invoice.InvoiceSettled;
+import io.penstock.billing.store.Sql;
+import io.penstock.billing.store.Transactions;
+import io.penstock.support.mail.Mailboxes;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Remembers the owners of an organisation from its first paid plan to its first paid invoice, also after they leave.
+ * Unless they say otherwise, methods run in the caller's transaction, under the organisation's lock.
+ */
+@ApplicationScoped
+class UnpaidOwners implements Liabilities {
+    static final int MAX_PER_ORGANIZATION = 200;
+
+    private final Transactions transactions;
+    private final Sql sql;
+    private final Customers customers;
+    private final Subscriptions subscriptions;
+
+    UnpaidOwners(Transactions transactions, Sql sql, Customers customers, Subscriptions subscriptions) {
+        this.transactions = transactions;
+        this.sql = sql;
+        this.customers = customers;
+        this.subscriptions = subscriptions;
+    }
+
+    /** An open invoice of another organisation, and the owner whom both organisations share. */
+    record Debt(String ownerEmail, String invoiceNumber) {}
+
+    /** Whether money or credit has settled an invoice. An amount that was only carried forward does not count. */
+    boolean hasPaid(String orgId) {
+        return sql.first("""
+                        select from invoice
+                        where org_id = ? and status = 'PAID' and amount_paid + credits_applied > 0 limit 1
+                        """, row -> true, orgId).isPresent();
+    }
+
+    /** Locks the owners' mailboxes until the transaction ends, so one owner cannot upgrade two organisations at once. */
+    Optional<Debt> debtElsewhere(Customer customer) {
+        String[] mailboxes = mailboxes(customer);
+        Arrays.stream(mailboxes).sorted().forEach(mailbox -> transactions.lock("mailbox:" + mailbox));
+        return transactions.acrossTenants(() -> sql.first(
+                """
+                select m.place, i.number from unnest(?::text[]) with ordinality m (address, place)
+                join unpaid_owner o on o.mailbox = sha256(convert_to(m.address, 'UTF8')) and o.org_id <> ?
+                join invoice i on i.org_id = o.org_id and i.status = 'OPEN'
+                order by i.position limit 1
+                """,
+                row -> new Debt(customer.ownerEmails.get(row.getInt(1) - 1), row.getString(2)),
+                mailboxes,
+                customer.orgId));
+    }
+
+    void planChanged(@Observes SubscriptionChanged event) {
+        remember(event.orgId());
+    }
+
+    void ownersChanged(@Observes CustomerChanged event) {
+        if (event.change() == CustomerChanged.Change.DIRECTORY) {
+            remember(event.customer().orgId);
+        }
+    }
+
+    void issued(@Observes InvoiceIssued event) {
+        if (hasPaid(event.orgId())) {
+            forget(event.orgId());
+        } else {
+            remember(event.orgId());
+        }
+    }
+
+    void settled(@Observes InvoiceSettled event) {
+        if (hasPaid(event.orgId()) || !owes(event.orgId())) {
+            forget(event.orgId());
+        }
+    }
+
+    private void remember(String orgId) {
+        Customer customer = customers.get(orgId);
+        // The currency is fixed by the first paid plan or invoice, so most free organisations need no query.
+        if (customer.currencyFixed && !hasPaid(orgId) && owes(orgId)) {
+            add(orgId, mailboxes(customer));
+        }
+    }
+
+    /** Follows a person's change of address, in transactions of its own. The old mailbox stays listed. */
+    void move(String from, String to) {
+        List<String> orgs = transactions.worker(() -> sql.list(
+                "select org_id from unpaid_owner where mailbox = sha256(convert_to(?, 'UTF8'))",
+                row -> row.getString(1),
+                Mailboxes.canonical(from)));
+        for (String orgId : orgs) {
+            transactions.change(orgId, () -> hasPaid(orgId) ? 0 : add(orgId, Mailboxes.canonical(to)));
+        }
+    }
+
+    private int add(String orgId, String... mailboxes) {
+        return sql.update("""
+                insert into unpaid_owner
+                select ?::text, sha256(convert_to(address, 'UTF8')) from unnest(?::text[]) address
+                except select org_id, mailbox from unpaid_owner where org_id = ?
+                limit (select ? - count(*) from unpaid_owner where org_id = ?)
+                """, orgId, mailboxes, orgId, MAX_PER_ORGANIZATION, orgId);
+    }
+
+    private void forget(String orgId) {
+        sql.update("delete from unpaid_owner where org_id = ?", orgId);
+    }
+
+    @Override
+    public boolean owes(String orgId) {
+        Instant openMonth = subscriptions.row(orgId).openMonth;
+        return subscriptions.timeline(orgId).phases().stream()
+                        .anyMatch(phase -> phase.plan().priced() && (phase.end() == null || phase.end().isAfter(openMonth)))
+                || sql.first("select from invoice where org_id = ? and status = 'OPEN' limit 1", row -> true, orgId)
+                        .isPresent();
+    }
+
+    private static String[] mailboxes(Customer customer) {
+        return customer.ownerEmails.stream()
+                .limit(MAX_PER_ORGANIZATION)
+                .map(Mailboxes::canonical)
+                .toArray(String[]::new);
+    }
+}
