@@ -7055,9 +7055,9 @@ export interface components {
             page: components["schemas"]["Page"];
         };
         DeadLetterSetup: {
-            /** @description Default: the consumer's `dead_letter_subject`, else `dead.<stream>.<consumer>`. */
+            /** @description Default: the consumer's `dead_letter_subject`, else `dead.<stream>.<consumer>`, or `dead-<region>.<stream>.<consumer>` outside the home region. */
             subject?: string;
-            /** @description Made, or given the subject, if no stream takes the subject. Default `DEAD_LETTERS`. */
+            /** @description Made, or given the subject, if no stream takes the subject. It is made in the region of the consumer's stream. Default `DEAD_LETTERS`, or `DEAD_LETTERS_<REGION>` outside the home region. */
             dead_letter_stream?: components["schemas"]["StreamName"];
             /**
              * Format: int64
