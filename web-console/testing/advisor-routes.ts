@@ -35,6 +35,7 @@ export const RULE: Rule = {
   threshold_percent: null,
   duration: '5m',
   channel_ids: [CHANNEL.id],
+  warnings: [],
   ...STAMPS,
 };
 
@@ -55,6 +56,7 @@ const FINDING: Finding = {
       changes: [{ field: 'ack_wait', from: '30s', to: '2m' }],
       permission: 'consumers:write',
       confirm: null,
+      max_bytes: null,
     },
   ],
   since: AT,
@@ -100,6 +102,7 @@ const SETTINGS = {
   abandoned_after: '24h',
   unused_after: '720h',
   expiring_within: '336h',
+  outage_after: '2m',
 };
 
 /** Read-only answers: one finding and one alert where the account has the stream ORDERS. */

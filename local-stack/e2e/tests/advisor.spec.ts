@@ -131,7 +131,7 @@ test('a healthy production account has no finding, and an alert fires and recove
 });
 
 test('each finding is shown with its evidence, fixed by its button and gone', async () => {
-  await who.call('PATCH', account('/advisor/settings'), { abandoned_after: '2s', expiring_within: '59m58s' });
+  await who.call('PATCH', account('/advisor/settings'), { abandoned_after: '2s', expiring_within: '59m58s', outage_after: '1h' });
   await who.call('POST', account('/credentials'), { name: 'spare' });
   const ending = await connectWith(
     (await who.call<{ creds: string }>('POST', account('/credentials'), { name: 'ending', ttl: '1h' })).creds,
@@ -179,7 +179,11 @@ test('each finding is shown with its evidence, fixed by its button and gone', as
   await fix('for ever', 'endless', /max_deliver: unlimited → 5/, 'Keep dead letters');
   await fix('without a trace', 'forgetful', /After 3 attempts/, 'Keep dead letters after 3 attempts');
   await fix('abandoned', 'gone', /Messages held7/, 'Delete the consumer');
-  await fix('no byte limit', 'BOUNDLESS', /max_bytes: unlimited → 50 MB/, 'Limit it to 50 MB');
+  await expect(card('no byte limit', 'BOUNDLESS')).toContainText('max_bytes: unlimited → 50 MB');
+  await card('no byte limit', 'BOUNDLESS').getByRole('button', { name: 'Other size' }).click();
+  await page.getByRole('textbox', { name: 'Size of BOUNDLESS' }).fill('20 MB');
+  await page.getByRole('button', { name: 'Set limit' }).click();
+  await expect(page.getByText('Done for BOUNDLESS: Limit it to 20 MB.')).toBeVisible();
   await fix('only in memory', 'CACHED', /Replicas3/, 'Keep a copy on disk');
   await fix('one replica', 'ALONE', /num_replicas: 1 → 3/, 'Keep 3 replicas');
   await fix('to spare', 'PAIR', /2 of 2 replicas are up/, 'Keep 3 replicas');
@@ -195,4 +199,38 @@ test('each finding is shown with its evidence, fixed by its button and gone', as
   const messages = async (stream: string) =>
     (await who.call<{ state: { messages: string } }>('GET', account(`/streams/${stream}`))).state.messages;
   await expect.poll(() => Promise.all([messages('HELD'), messages('CACHED_FILE')])).toEqual(['0', '3']);
+});
+
+test('dead letters, a stalled mirror and a dead site reach Slack and PagerDuty, and advice does not', async () => {
+  const url = `http://127.0.0.2:${(receiver.address() as AddressInfo).port}/`;
+  const dialog = page.getByRole('dialog');
+  await who.goto('/alerts?tab=channels');
+  for (const type of ['Slack', 'PagerDuty']) {
+    await page.getByRole('button', { name: 'Add channel' }).click();
+    await dialog.getByLabel('Name').fill(type.toLowerCase());
+    await dialog.getByRole('radio', { name: type }).click();
+    await dialog.getByLabel('URL').fill(url);
+    if (type === 'PagerDuty') await dialog.getByLabel('Integration key').fill('k'.repeat(32));
+    await dialog.getByRole('button', { name: 'Add channel' }).click();
+    await expect(dialog).toBeHidden();
+  }
+  await page.getByRole('button', { name: 'Create rule' }).click();
+  await dialog.getByLabel('Name').fill('trouble');
+  for (const channel of [/^slack/, /^pagerduty/]) await dialog.getByRole('checkbox', { name: channel }).check();
+  await dialog.getByRole('button', { name: 'Create rule' }).click();
+  await expect(dialog).toBeHidden();
+
+  await who.call('PATCH', account('/advisor/settings'), { outage_after: '1s', expiring_within: null });
+  const make = safely(client);
+  await make.stream('ORPHAN', { subjects: [], mirror: { name: 'NOWHERE' }, max_bytes: -1 });
+  (await (await make.js.consumers.get('JOBS', 'forgetful')).next())?.term();
+  await expect
+    .poll(check)
+    .toEqual(['dead_letters_waiting forgetful', 'edge_site_disconnected kiosk', 'no_byte_limit ORPHAN', 'origin_stalled ORPHAN']);
+  const sent = (part: string) => notices.filter(({ body }) => body.includes(part)).length;
+  await expect.poll(() => [sent('"blocks"'), sent('"trigger"')]).toEqual([3, 3]);
+
+  await client.request('$JS.API.CONSUMER.REDRIVE.JOBS.forgetful', '{"all": true}', { timeout: 60_000 });
+  await expect.poll(check).not.toContain('dead_letters_waiting forgetful');
+  await expect.poll(() => sent('"resolve"')).toBe(1);
 });

@@ -16,7 +16,7 @@ import (
 // NotificationChannel is where alerts are sent.
 var NotificationChannel = &engine.Kind{
 	Name: "notification_channel",
-	Doc: "An e-mail address or a signed webhook that alert rules of the organisation can send to. An address that belongs to no member " +
+	Doc: "An e-mail address, a Slack channel, a PagerDuty service or a signed webhook that alert rules of the organisation can send to. An address that belongs to no member " +
 		"gets a code by mail, and no alerts until somebody enters that code in the console.",
 	Collection:   "/v1/orgs/{organization}/notification-channels",
 	Item:         "/v1/orgs/{organization}/notification-channels/{id}",
@@ -28,6 +28,7 @@ var NotificationChannel = &engine.Kind{
 	Example:  "such as acme/on-call",
 	Validate: validateChannel,
 	Plan:     planChannel,
+	Amend:    amendChannel,
 	Create:   createChannel,
 	Change:   changeChannel,
 	Finish:   finishChannel,
@@ -35,11 +36,17 @@ var NotificationChannel = &engine.Kind{
 		id("`chan_…`"),
 		organization(),
 		slug("Name, unique in the organisation"),
-		{Name: "type", Type: kind.String, Mode: kind.Required, Change: kind.Refused, OneOf: []string{"email", "webhook"},
+		{Name: "type", Type: kind.String, Mode: kind.Required, Change: kind.Refused, OneOf: []string{"email", "webhook", "slack", "pagerduty"},
 			Remedy: "Add another channel, move the rules to it, then remove this one.", Doc: "How notices are sent"},
 		{Name: "email", Type: kind.String, Mode: kind.Optional, Normalize: strings.TrimSpace, Doc: "The address, for the type `email`"},
 		{Name: "url", Type: kind.String, Mode: kind.Optional, Normalize: strings.TrimSpace,
-			Doc: "The receiver, for the type `webhook`: `https`, on a public address"},
+			Doc: "The receiver, for the type `webhook`: `https`, on a public address. For `pagerduty`, the integration's URL"},
+		{Name: "slack_url_wo", Field: "slack_url", Type: kind.String, Mode: kind.Optional, WriteOnly: true, Sensitive: true,
+			Doc: "The URL of an incoming webhook, for the type `slack`; never kept in plan or state (Terraform 1.11)"},
+		{Name: "slack_url_wo_version", Type: kind.Int, Mode: kind.Optional, Local: true, Doc: "Raise it to write slack_url_wo again"},
+		{Name: "routing_key_wo", Field: "routing_key", Type: kind.String, Mode: kind.Optional, WriteOnly: true, Sensitive: true,
+			Doc: "The key of an Events API v2 integration, for the type `pagerduty`; never kept in plan or state (Terraform 1.11). It is sent when `url` or its version changes"},
+		{Name: "routing_key_wo_version", Type: kind.Int, Mode: kind.Optional, Local: true, Doc: "Raise it to write routing_key_wo again"},
 		unset(boolean("enabled", "While false, its notices are dropped"), true),
 		volatile(computed("confirmed", kind.Bool, "False while an e-mail address is neither a member's nor confirmed")),
 		{Name: "store_in_state", Type: kind.Bool, Mode: kind.Follow, Local: true, Default: false,
@@ -67,7 +74,7 @@ var AlertRule = &engine.Kind{
 		id("`rule_…`"),
 		account(kind.Replaced, "rule"),
 		slug("Name, unique in the account"),
-		{Name: "findings", Type: kind.Set, Mode: kind.Follow, Check: findingKinds, Doc: "For a rule without `metric`. Left out: every kind"},
+		{Name: "findings", Type: kind.Set, Mode: kind.Follow, Check: findingKinds, Doc: "For a rule without `metric`. Left out: every warning and critical finding"},
 		{Name: "metric", Type: kind.String, Mode: kind.Optional, Doc: "The figure to compare with a threshold", OneOf: []string{
 			"storage_bytes", "memory_bytes", "connections", "stream_bytes", "stream_messages",
 			"consumer_lag", "consumer_lag_seconds", "consumer_ack_pending", "consumer_redelivered"}},
@@ -89,7 +96,7 @@ type words []string
 var findingKinds = words{
 	"ack_wait_too_short", "redelivery_storm", "no_max_deliver", "no_dead_letters", "abandoned_consumer", "dropping_unread", "refused_publishes",
 	"no_byte_limit", "memory_in_production", "one_replica_in_production", "no_replica_to_spare", "edge_site_flapping", "credential_unused",
-	"credential_expiring",
+	"credential_expiring", "dead_letters_waiting", "origin_stalled", "edge_site_disconnected",
 }
 
 func (w words) Describe() string { return "Any of `" + strings.Join(w, "`, `") + "`" }
@@ -101,16 +108,34 @@ func (w words) Fault(value string) string {
 	return "\"" + value + "\" is none of " + strings.Join(w, ", ") + "."
 }
 
+// channelFields are the attributes that say where each type of channel sends.
+var channelFields = map[string][]string{
+	"email": {"email"}, "webhook": {"url"}, "slack": {"slack_url_wo"}, "pagerduty": {"url", "routing_key_wo"},
+}
+
+// validateChannel does not ask for a write-only secret, since an imported channel already has one.
 func validateChannel(config kind.Values) []engine.Fault {
-	if !known(config, "type") {
+	channelType, _ := config["type"].(string)
+	own, ok := channelFields[channelType]
+	if !ok {
 		return nil
 	}
-	needed, other := "url", "email"
-	if config["type"] == "email" {
-		needed, other = other, needed
+	takes := "A channel of this type takes " + strings.Join(own, " and ")
+	for _, name := range []string{"email", "url", "slack_url_wo", "routing_key_wo"} {
+		if known(config, name) && !slices.Contains(own, name) {
+			return []engine.Fault{{Attr: name, Text: takes + " and no " + name + "."}}
+		}
 	}
-	if config[needed] == nil || known(config, other) {
-		return []engine.Fault{{Attr: needed, Text: "A channel of this type takes " + needed + " and no " + other + "."}}
+	if channelType != "slack" && config[own[0]] == nil {
+		return []engine.Fault{{Attr: own[0], Text: takes + "."}}
+	}
+	return nil
+}
+
+// amendChannel adds the routing key, which the API requires with a new URL.
+func amendChannel(_ context.Context, _ *engine.Env, config, _ kind.Values, patch api.Object) error {
+	if patch["url"] != nil && known(config, "routing_key_wo") {
+		patch["routing_key"] = config["routing_key_wo"]
 	}
 	return nil
 }
@@ -128,7 +153,7 @@ func validateRule(config kind.Values) []engine.Fault {
 
 func planChannel(_ context.Context, _ *engine.Env, step *engine.PlanStep) error {
 	switch {
-	case step.Plan["type"] == "email":
+	case known(step.Plan, "type") && step.Plan["type"] != "webhook":
 		step.Plan["secret"] = nil
 	case !mayStore(step.Plan):
 		step.Plan["secret"] = nil

@@ -341,6 +341,10 @@ func (r *Resource) save(ctx context.Context, object api.Object, etag string, pla
 		diagnostics.AddWarning("The broker has not taken the change", fmt.Sprintf("%s %v is stored, but sync_status is \"failed\": %s. The next apply waits for it again.",
 			r.kind.TypeName(), values["id"], api.Text(sync, "last_error")))
 	}
+	sentences, _ := object["warnings"].([]any)
+	for _, sentence := range sentences {
+		diagnostics.AddWarning(fmt.Sprintf("Note on %s %q", r.kind.TypeName(), nameOf(values)), fmt.Sprint(sentence))
+	}
 	r.write(ctx, values, etag, state, identity, data, diagnostics)
 }
 

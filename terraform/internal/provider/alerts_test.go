@@ -2,6 +2,7 @@ package provider_test
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/hashicorp/terraform-plugin-testing/compare"
@@ -9,6 +10,33 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/statecheck"
 	"github.com/hashicorp/terraform-plugin-testing/tfjsonpath"
 )
+
+func TestSlackAndPagerDutySecretsAreWriteOnly(t *testing.T) {
+	f := serve(t)
+	const channels = `resource "penstock_notification_channel" "chat" {
+  name                 = "chat"
+  type                 = "slack"
+  slack_url_wo         = "%[1]s/%[3]s"
+  slack_url_wo_version = %[4]d
+}
+resource "penstock_notification_channel" "pager" {
+  name           = "pager"
+  type           = "pagerduty"
+  url            = "%[1]s/%[2]s"
+  routing_key_wo = "%[3]s"
+}`
+	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+		{Config: f.with(channels, f.URL, "us", "hush-1", 1), Check: noSecretInState},
+		{Config: f.with(channels, f.URL, "eu", "hush-2", 2), Check: noSecretInState},
+	}})
+	for _, field := range []string{"slack_url", "routing_key"} {
+		for method, want := range map[string]string{"POST": "hush-1", "PATCH": "hush-2"} {
+			if got := f.sent(method, "/notification-channels", field); !strings.Contains(got, want) {
+				t.Errorf("%s sent %s as %s", method, got, field)
+			}
+		}
+	}
+}
 
 func TestAWebhookSecretIsStoredOnRequestAndReplacedWithItsKeepers(t *testing.T) {
 	f := serve(t)

@@ -19,7 +19,18 @@ export function AdvisorSummary({ accountId: account }: { accountId: string }) {
   const total = Math.max(findings.length, status ? status.critical + status.warning + status.info : 0);
   const columns: Column<Finding>[] = [
     { id: 'severity', header: 'Severity', cell: (row) => <SeverityMark severity={row.severity} /> },
-    { id: 'title', header: 'Finding', cell: (row) => <span className="wrap-words">{row.title}</span> },
+    {
+      id: 'title',
+      header: 'Finding',
+      cell: (row) => (
+        <>
+          <span className="wrap-words">{row.title}</span>
+          <div className="only-phone small wrap-words">
+            <TargetLink account={account} target={row.target} />
+          </div>
+        </>
+      ),
+    },
     {
       id: 'target',
       header: 'Of',

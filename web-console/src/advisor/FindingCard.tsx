@@ -1,3 +1,4 @@
+import { Link } from '@tanstack/react-router';
 import { useId, useState } from 'react';
 import { useHere } from '../frame/here';
 import { useDenied } from '../frame/permissions';
@@ -16,11 +17,12 @@ interface Props {
   /** Whether a fix is under way. */
   busy: boolean;
   onFix: (fix: Fix) => void;
+  onResize: (fix: Fix) => void;
   /** Why this finding's last fix failed. */
   children?: React.ReactNode;
 }
 
-export function FindingCard({ finding, busy, onFix, children }: Props) {
+export function FindingCard({ finding, busy, onFix, onResize, children }: Props) {
   const { account } = useHere();
   const id = useId();
   const { dismissal } = finding;
@@ -51,9 +53,9 @@ export function FindingCard({ finding, busy, onFix, children }: Props) {
       </div>
       <div className="finding-part">
         {finding.fixes.map((fix, at) => (
-          <FixButton key={fix.id} fix={fix} first={at === 0} busy={busy} onClick={() => onFix(fix)} />
+          <FixButton key={fix.id} fix={fix} first={at === 0} busy={busy} onClick={() => onFix(fix)} onResize={() => onResize(fix)} />
         ))}
-        {finding.fixes.length === 0 ? <p className="small ink2">No change of a setting would end this.</p> : null}
+        {finding.fixes.length === 0 ? <NoFix account={account.id} finding={finding} /> : null}
         {children}
         {dismissal ? (
           <p className="small ink2">
@@ -67,19 +69,39 @@ export function FindingCard({ finding, busy, onFix, children }: Props) {
   );
 }
 
-function FixButton({ fix, first, busy, onClick }: { fix: Fix; first: boolean; busy: boolean; onClick: () => void }) {
-  const no = useDenied(fix.permission);
+function NoFix({ account, finding: { kind, target } }: { account: string; finding: Finding }) {
+  if (kind !== 'dead_letters_waiting') return <p className="small ink2">The advisor has no fix for this.</p>;
+  const search = target.type === 'consumer' ? { stream: target.stream ?? '', consumer: target.name } : {};
+  return (
+    <Link to="/accounts/$account/dead-letters" params={{ account }} search={search}>
+      Review the dead letters
+    </Link>
+  );
+}
+
+interface FixProps {
+  fix: Fix;
+  first: boolean;
+  busy: boolean;
+  onClick: () => void;
+  onResize: () => void;
+}
+
+function FixButton({ fix, first, busy, onClick, onResize }: FixProps) {
+  const blocked = useDenied(fix.permission) ?? (busy ? 'A fix is under way.' : null);
   const effect = useId();
   return (
     <div className="finding-fix">
-      <Button
-        look={first && !fix.confirm ? 'primary' : 'plain'}
-        blocked={no ?? (busy ? 'A fix is under way.' : null)}
-        aria-describedby={effect}
-        onClick={onClick}
-      >
-        {fix.label}
-      </Button>
+      <div className="line wrap">
+        <Button look={first && !fix.confirm ? 'primary' : 'plain'} blocked={blocked} aria-describedby={effect} onClick={onClick}>
+          {fix.label}
+        </Button>
+        {fix.max_bytes === null ? null : (
+          <Button look="ghost" blocked={blocked} aria-describedby={effect} onClick={onResize}>
+            Other size
+          </Button>
+        )}
+      </div>
       <div id={effect} className="small ink2">
         {fix.changes.map(({ field, from, to }) => (
           <div key={field} className="mono">

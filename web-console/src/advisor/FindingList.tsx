@@ -12,6 +12,7 @@ import { MoreRows } from '../ui/MoreRows';
 import { SecretDialog } from '../ui/SecretDialog';
 import { type Finding, type Fix, useApplyFix, useFindings, useFixDryRun } from './api';
 import { FindingCard } from './FindingCard';
+import { SizeDialog } from './SizeDialog';
 
 interface Choice {
   finding: Finding;
@@ -29,6 +30,7 @@ export function FindingList({ account, state, empty }: Props) {
   const findings = useFindings(account, state);
   const apply = useApplyFix(account);
   const [asking, setAsking] = useState<Choice | null>(null);
+  const [sizing, setSizing] = useState<Choice | null>(null);
   const [issued, setIssued] = useState<{ name: string; creds: string } | null>(null);
 
   const run = async (choice: Choice) => {
@@ -55,6 +57,7 @@ export function FindingList({ account, state, empty }: Props) {
                 finding={finding}
                 busy={apply.isPending}
                 onFix={(fix) => start({ finding, fix })}
+                onResize={(fix) => setSizing({ finding, fix })}
               >
                 {failed && finding.id === failedId ? <ErrorLine error={failed} /> : null}
               </FindingCard>
@@ -66,6 +69,7 @@ export function FindingList({ account, state, empty }: Props) {
       {asking ? (
         <ConfirmFix account={account} {...asking} onConfirm={() => run(asking)} onClose={() => setAsking(null)} />
       ) : null}
+      {sizing ? <SizeDialog account={account} {...sizing} onClose={() => setSizing(null)} /> : null}
       {issued ? (
         <SecretDialog
           title={

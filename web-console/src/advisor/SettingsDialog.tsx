@@ -17,6 +17,7 @@ const FIELDS = [
   },
   { name: 'storm_redeliveries', label: 'Redeliveries that make a storm' },
   { name: 'flapping_reconnects', label: 'Reconnects of a flapping edge site' },
+  { name: 'outage_after', label: 'Report a disconnected site or stalled source after', unit: 'minutes' },
   { name: 'abandoned_after', label: 'A consumer is abandoned after', unit: 'hours' },
   { name: 'unused_after', label: 'A credential is unused after', unit: 'days' },
   { name: 'expiring_within', label: 'Report an expiry this early', unit: 'days' },

@@ -10,6 +10,7 @@ import { FormDialog } from '../ui/FormDialog';
 import { CheckField, PlainField } from '../ui/FormFields';
 import { SecretDialog } from '../ui/SecretDialog';
 import { type Channel, useChannelAction, useConfirmChannel, useDeleteChannel, useSaveChannel } from './api';
+import { CHANNEL_TYPES, type ChannelField, channelWords } from './channel-types';
 
 /** Which dialog is open. One leads to the next: a new webhook to its secret, a new address to its code. */
 export type ChannelStep =
@@ -53,19 +54,23 @@ function EditChannel({ channel, onNext }: Props<Channel | null>) {
   const save = useSaveChannel(org.id, channel);
   const [name, setName] = useState(channel?.name ?? '');
   const [type, setType] = useState(channel?.type ?? 'email');
-  const before = channel?.email ?? channel?.url ?? '';
-  const [address, setAddress] = useState(before);
+  const before = { email: channel?.email ?? '', url: channel?.url ?? '', slack_url: '', routing_key: '' };
+  const [typed, setTyped] = useState(before);
   const [enabled, setEnabled] = useState(channel?.enabled ?? true);
-  const byMail = type === 'email';
-  const field = byMail ? 'email' : 'url';
+  const { fields } = CHANNEL_TYPES[type];
+  const isKept = (field: ChannelField) => field.secret && channel && typed.url === before.url;
+  const empty = fields.find((field) => !typed[field.name] && !isKept(field));
+  const changes = Object.fromEntries(
+    fields.filter((field) => typed[field.name] !== before[field.name]).map((field) => [field.name, typed[field.name]]),
+  );
   const reasons = save.call.error?.fieldReasons ?? {};
   const act = channel ? 'Change channel' : 'Add channel';
   const done = (saved: Channel) => {
     noteDone(`Channel ${name} ${channel ? 'changed' : 'added'}.`);
     if (saved.secret) onNext({ step: 'secret', channel: saved });
     // The first answer was lost, and the secret with it.
-    else if (!channel && !byMail) onNext({ step: 'rotate', channel: saved });
-    else onNext(saved.confirmed || address === before ? null : { step: 'confirm', channel: saved });
+    else if (!channel && type === 'webhook') onNext({ step: 'rotate', channel: saved });
+    else onNext(saved.confirmed || typed.email === before.email ? null : { step: 'confirm', channel: saved });
   };
   return (
     <FormDialog
@@ -74,10 +79,10 @@ function EditChannel({ channel, onNext }: Props<Channel | null>) {
       title={act}
       lead={`Rules of every account in ${org.name} can send to it.`}
       act={act}
-      blocked={slugProblem(name) ?? (address ? null : 'Give the address.')}
+      blocked={slugProblem(name) ?? (empty ? `${empty.label} is missing.` : null)}
       call={save.call}
       onSubmit={() =>
-        save.mutate({ name, type, enabled, ...(address === before ? {} : { [field]: address }) }, { onSuccess: done })
+        save.mutate({ name, type, enabled, ...changes }, { onSuccess: done })
       }
     >
       <PlainField
@@ -94,26 +99,22 @@ function EditChannel({ channel, onNext }: Props<Channel | null>) {
           label="Type"
           short
           value={type}
-          options={[
-            { value: 'email', label: 'E-mail' },
-            { value: 'webhook', label: 'Webhook' },
-          ]}
+          options={Object.entries(CHANNEL_TYPES).map(([value, { label }]) => ({ value: value as Channel['type'], label }))}
           onChange={setType}
         />
       )}
-      <PlainField
-        label={byMail ? 'E-mail address' : 'URL'}
-        mono
-        placeholder={byMail ? 'oncall@example.com' : 'https://example.com/alerts'}
-        help={
-          byMail
-            ? 'An address that belongs to no member gets a code to confirm it.'
-            : 'On a public address, with https. Redirects are not followed.'
-        }
-        value={address}
-        onChange={setAddress}
-        error={reasons[field]}
-      />
+      {fields.map((field) => (
+        <PlainField
+          key={field.name}
+          label={field.label}
+          mono
+          placeholder={isKept(field) ? 'unchanged' : field.placeholder}
+          help={field.help}
+          value={typed[field.name]}
+          onChange={(text) => setTyped({ ...typed, [field.name]: text })}
+          error={reasons[field.name]}
+        />
+      ))}
       {channel ? (
         <CheckField
           text="Switched on"
@@ -193,7 +194,7 @@ function DeleteChannel({ channel, onNext }: Props) {
       onClose={() => onNext(null)}
       act="Delete channel"
       name={channel.name}
-      impact={[{ what: 'Address', figure: <span className="break wrap-words">{channel.email ?? channel.url}</span> }]}
+      impact={[{ what: 'Address', figure: <span className="break wrap-words">{channelWords(channel)}</span> }]}
       consequence="Its log and its unsent notices go with it. A channel that a rule uses cannot be deleted."
       onConfirm={async () => {
         await remove.mutateAsync();

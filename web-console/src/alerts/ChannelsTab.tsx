@@ -13,6 +13,7 @@ import { type State, StateMark } from '../ui/StateMark';
 import { Empty } from '../ui/states';
 import { CopyTerraform } from '../ui/Terraform';
 import { type Channel, type Delivery, type useChannels, useDeliveries, useTestChannel } from './api';
+import { channelWords } from './channel-types';
 import type { ChannelStep } from './ChannelDialogs';
 
 interface Props {
@@ -53,7 +54,7 @@ export function ChannelsTab({ account, channels, picked, blocked, onStep }: Prop
           <Link className="resource break" {...logOf(channel)}>
             {channel.name}
           </Link>
-          <div className="small ink2 break wrap-words">{channel.email ?? channel.url}</div>
+          <div className="small ink2 break wrap-words">{channelWords(channel)}</div>
           <div className="only-phone small">
             <ChannelState channel={channel} />
           </div>
@@ -117,7 +118,7 @@ export function ChannelsTab({ account, channels, picked, blocked, onStep }: Prop
         empty={
           <Empty title="No channel yet" drawing={false}>
             <p className="ink2">
-              A channel is an e-mail address or a signed webhook. The organisation’s accounts share them.
+              A channel sends to an e-mail address, Slack, PagerDuty or a signed webhook. The organisation’s accounts share them.
             </p>
           </Empty>
         }

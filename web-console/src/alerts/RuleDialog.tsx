@@ -6,7 +6,9 @@ import { FormDialog } from '../ui/FormDialog';
 import { CheckField, More, PlainField, SelectField } from '../ui/FormFields';
 import { CountField, DurationField, PercentField, SizeField } from '../ui/TypedFields';
 import { type Channel, type Metric, type Rule, useSaveRule } from './api';
+import { channelWords } from './channel-types';
 import { FINDINGS, METRICS, readRule, type RuleForm, toRuleForm } from './rule-form';
+import { ConsumerTarget, StreamTarget } from './RuleTargets';
 
 const WATCHED = [
   { value: '', label: 'Findings of the advisor' },
@@ -66,7 +68,7 @@ export function RuleDialog({ account, rule, channels, onClose }: Props) {
         <Threshold form={form} metric={form.metric} change={change} field={field('threshold')} />
       ) : (
         <More
-          title={form.findings.length ? 'Only these kinds' : 'Every kind; choose some'}
+          title={form.findings.length ? 'Only these kinds' : 'All but advice; choose kinds'}
           open={form.findings.length > 0}
         >
           {(Object.keys(FINDINGS) as FindingKind[]).map((kind) => (
@@ -81,9 +83,9 @@ export function RuleDialog({ account, rule, channels, onClose }: Props) {
       )}
       {of === 'account' ? null : (
         <div className="pair stacks">
-          <PlainField label="Stream" mono optional placeholder="every stream" {...field('stream')} />
+          <StreamTarget account={account} form={form} {...field('stream')} />
           {of === 'consumer' ? (
-            <PlainField label="Consumer" mono optional placeholder="every consumer" {...field('consumer')} />
+            <ConsumerTarget account={account} form={form} {...field('consumer')} />
           ) : null}
         </div>
       )}
@@ -97,11 +99,11 @@ export function RuleDialog({ account, rule, channels, onClose }: Props) {
       />
       <div className="stack" role="group" aria-label="Send to">
         <span className="label">Send to</span>
-        {channels.map(({ id, name, email, url }) => (
+        {channels.map(({ id, name, ...to }) => (
           <CheckField
             key={id}
             text={name}
-            help={<span className="break">{email ?? url}</span>}
+            help={<span className="break">{channelWords(to)}</span>}
             checked={form.channels.includes(id)}
             onChange={(on) => change({ channels: toggled(form.channels, id, on) })}
           />

@@ -18,6 +18,11 @@ interface Props {
   onEdit: (rule: Rule) => void;
 }
 
+function RuleState({ rule }: { rule: Rule }) {
+  if (!rule.enabled) return <StateMark state="held">Off</StateMark>;
+  return rule.warnings.length > 0 ? <StateMark state="watch">Cannot fire</StateMark> : <StateMark state="steady">On</StateMark>;
+}
+
 export function RulesTab({ account, channels, blocked, onEdit }: Props) {
   const rules = useRules(account);
   const remove = useDeleteRule();
@@ -37,6 +42,11 @@ export function RulesTab({ account, channels, blocked, onEdit }: Props) {
         <>
           <div className="mono break">{rule.name}</div>
           <div className="small ink2 wrap-words">{conditionWords(rule)}</div>
+          {rule.warnings.map((warning) => (
+            <div key={warning} className="small wrap-words break">
+              {warning}
+            </div>
+          ))}
         </>
       ),
     },
@@ -44,7 +54,7 @@ export function RulesTab({ account, channels, blocked, onEdit }: Props) {
     {
       id: 'state',
       header: 'State',
-      cell: (rule) => <StateMark state={rule.enabled ? 'steady' : 'held'}>{rule.enabled ? 'On' : 'Off'}</StateMark>,
+      cell: (rule) => <RuleState rule={rule} />,
     },
     {
       id: 'copy',
@@ -79,7 +89,7 @@ export function RulesTab({ account, channels, blocked, onEdit }: Props) {
         empty={
           <Empty title="No rule yet" drawing={false}>
             <p className="ink2">
-              A rule watches the advisor’s findings or a figure such as a consumer’s lag. One on every finding is a good
+              A rule watches the advisor’s findings or a figure such as a consumer’s lag. One on findings is a good
               start.
             </p>
           </Empty>

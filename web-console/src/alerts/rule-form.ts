@@ -12,6 +12,9 @@ export const FINDINGS: Record<FindingKind, string> = {
   dropping_unread: 'Unread messages are dropped',
   refused_publishes: 'Publishes are refused unheard',
   no_replica_to_spare: 'No replica to spare',
+  dead_letters_waiting: 'Waiting dead letters',
+  origin_stalled: 'Stalled mirror or source',
+  edge_site_disconnected: 'Disconnected edge site',
   redelivery_storm: 'Redelivery storm',
   ack_wait_too_short: 'ack_wait is too short',
   abandoned_consumer: 'Abandoned consumer',
@@ -133,7 +136,7 @@ export function conditionWords(rule: Rule): string {
 function subjectWords({ metric, findings, operator, threshold, threshold_percent: percent }: Rule): string {
   if (!metric) {
     if (findings.length > 2) return `${plural(findings.length, 'kind')} of finding`;
-    return findings.map((kind) => FINDINGS[kind]).join('; ') || 'Any finding';
+    return findings.map((kind) => FINDINGS[kind]).join('; ') || 'Any warning or critical finding';
   }
   const { label, unit } = METRICS[metric];
   const words = { bytes, count, seconds: (seconds: number) => durationWords(seconds * 1000) }[unit];

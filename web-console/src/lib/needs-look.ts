@@ -1,7 +1,7 @@
 import type { AccountOverview, ConsumerSummary, Health, StreamSummary } from '../api/health';
 import type { Account } from '../api/types';
 import { jetStream } from './account-words';
-import { bytes, count, plural, share } from './format';
+import { bytesOf, count, plural, share } from './format';
 import { lagWords } from './lag';
 import { behindWords, quorum } from './quorum';
 
@@ -31,7 +31,7 @@ function evidence(stream: StreamSummary, { reason }: Health): string {
   }
   if (reason === 'full' || reason === 'nearly_full') {
     const byBytes = (share(stream.bytes ?? 0, stream.max_bytes) ?? -1) >= (share(stream.messages ?? 0, stream.max_msgs) ?? -1);
-    return byBytes ? `${bytes(stream.bytes ?? 0)} of ${bytes(stream.max_bytes)}` : `${count(stream.messages ?? 0)} of ${count(stream.max_msgs)} messages`;
+    return byBytes ? bytesOf(stream.bytes ?? 0, stream.max_bytes) : `${count(stream.messages ?? 0)} of ${count(stream.max_msgs)} messages`;
   }
   return reason === 'origin_stalled' && stream.mirror_of ? `from ${stream.mirror_of}` : '';
 }

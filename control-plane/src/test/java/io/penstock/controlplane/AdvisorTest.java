@@ -11,6 +11,7 @@ import io.penstock.controlplane.testing.TestingBroker;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
@@ -95,6 +96,22 @@ class AdvisorTest extends ApiTest {
         assertThat(api.get(tenant.accountPath() + "/advisor").text("info")).isEqualTo("1");
     }
 
+    @Test
+    void aFixTakesAnySizeThatRemovesNothing() {
+        api.post(tenant.accountPath() + "/streams", Map.of("name", "S", "subjects", List.of("s"), "retention", "workqueue"));
+        bean(TestingBroker.class).publish(tenant.account(), "s", "a job");
+        JsonNode finding = check().get(0);
+        assertThat(finding.at("/fixes/0/max_bytes").asLong()).isEqualTo(50_000_000);
+        for (int tooSmall : List.of(-1, 0, 1)) {
+            assertThat(fix(api, finding, "", Map.of("max_bytes", tooSmall)).text("invalid_parameters.0.field"))
+                    .isEqualTo("max_bytes");
+        }
+        assertThat(fix(api, finding, "", Map.of("max_bytes", 70_000_000)).text("fix.label"))
+                .isEqualTo("Limit it to 70 MB");
+        assertThat(maxBytes()).isEqualTo(70_000_000);
+        assertThat(api.get(tenant.accountPath() + "/streams/S").text("discard")).isEqualTo("new");
+    }
+
     private JsonNode unlimitedStream() {
         api.post(tenant.accountPath() + "/streams", Map.of("name", "S"));
         return check().get(0);
@@ -120,7 +137,7 @@ class AdvisorTest extends ApiTest {
         return tenant.accountPath() + "/findings/" + finding.path("id").asText();
     }
 
-    private ApiClient.Answer fix(ApiClient who, JsonNode finding, String query, Map<String, String> body) {
+    private ApiClient.Answer fix(ApiClient who, JsonNode finding, String query, Map<String, ?> body) {
         return who.post(
                 path(finding) + "/actions/fix" + query,
                 body,

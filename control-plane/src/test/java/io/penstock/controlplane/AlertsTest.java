@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.history.Sampled;
+import io.penstock.controlplane.history.Sampler;
 import io.penstock.controlplane.sample.Sample;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.Await;
@@ -13,6 +14,7 @@ import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.SampleOf;
 import io.penstock.controlplane.testing.Tenant;
+import io.penstock.controlplane.testing.TestingBroker;
 import io.penstock.controlplane.testing.TestingReceiver;
 import io.penstock.controlplane.testing.TestingResolver;
 import io.penstock.controlplane.webhook.WebhookSignature;
@@ -22,6 +24,7 @@ import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import jakarta.enterprise.inject.spi.CDI;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -94,6 +97,9 @@ class AlertsTest extends ApiTest {
                         .filter(subject -> subject.contains("consumer C of S"))
                         .map(subject -> subject.split(":", -1)[0]))
                 .containsExactly("Firing", "Recovered");
+        String page = "/accounts/" + tenant.account() + "/streams/S/consumers/C";
+        assertThat(mailsTo(tenant.email()).getLast().getText()).contains(page);
+        assertThat(received(0).path("text").asText()).startsWith("Firing: ").contains(page);
         assertThat(receiver.requests()).hasSize(2).allSatisfy(request -> assertSigned(request, hook.text("secret")));
         assertThat(api.get(channels(tenant) + "/" + hook.text("id"))
                         .body()
@@ -264,6 +270,116 @@ class AlertsTest extends ApiTest {
                 .forEach(n ->
                         assertThat(channel("c" + n, tenant.email()).status()).isEqualTo(201));
         assertThat(channel("more", tenant.email()).code()).isEqualTo("state_conflict");
+    }
+
+    @Test
+    void slackGetsNamesAsTextAndItsUrlIsNeverShown() throws SQLException {
+        ApiClient.Answer made = api.post(
+                channels(tenant), Map.of("name", "chat", "type", "slack", "slack_url", receiver.url() + "/hush-1"));
+        String id = made.text("id");
+        ApiClient.Answer changed = api.patch(channels(tenant) + "/" + id, Map.of("slack_url", receiver.url() + "/hush-2"));
+        lagRule("0s", id);
+        sampled(0, SampleOf.account(0, stream("", "", consumer("name:'<!here|&',num_pending:50", ""))));
+
+        finished(id, 1);
+        assertThat(receiver.requests().getFirst().target()).isEqualTo("/hook/hush-2");
+        assertThat(received(0).path("text").asText()).contains("consumer &lt;!here|&amp; of S");
+        assertThat(received(0).toString()).doesNotContain("<!").contains("/consumers/%3C%21here%7C%26|Open");
+        assertThat(changed.text("etag")).isNotEqualTo(made.text("etag"));
+        assertThat(List.of(made.body(), changed.body(), PostgresResource.dump()).toString())
+                .doesNotContain("/hush-", HexFormat.of().formatHex("/hush-".getBytes(StandardCharsets.UTF_8)));
+    }
+
+    @Test
+    void pagerDutyResolvesWhatItTriggeredAndKeepsItsKey() throws SQLException {
+        String key = "R0".repeat(16);
+        String id = api.post(
+                        channels(tenant),
+                        Map.of("name", "pager", "type", "pagerduty", "url", receiver.url(), "routing_key", key + "\n"))
+                .text("id");
+        String path = channels(tenant) + "/" + id;
+        for (Map<String, String> wrong : List.of(Map.of("url", receiver.url() + "/other"), Map.of("routing_key", "short"))) {
+            assertThat(api.patch(path, wrong).text("invalid_parameters.0.field")).isEqualTo("routing_key");
+        }
+        assertThat(api.post(path + "/actions/rotate", null, "Idempotency-Key", "k").status()).isEqualTo(409);
+        lagRule("0s", id);
+        lag(0, 50);
+        lag(60, 0);
+        api.post(path + "/actions/test", null);
+
+        finished(id, 3);
+        assertThat(IntStream.range(0, 4).mapToObj(n -> received(n).path("event_action").asText()))
+                .containsExactly("trigger", "resolve", "trigger", "resolve");
+        assertThat(List.of(received(0), received(1))).allSatisfy(event -> {
+            assertThat(event.path("dedup_key")).isEqualTo(alerts().at("/0/id"));
+            assertThat(event.path("routing_key").asText()).isEqualTo(key);
+        });
+        assertThat(received(0).path("payload").fieldNames()).toIterable().contains("summary", "source", "severity");
+        assertThat(api.get(path).body() + PostgresResource.dump()).doesNotContain(key);
+    }
+
+    @Test
+    void deadLettersFireTheDefaultRuleAndAdviceDoesNot() throws SQLException {
+        String rules = tenant.accountPath() + "/alert-rules";
+        api.post(rules, Map.of("name", "all"));
+        assertThat(api.post(rules, Map.of("name", "dead", "findings", List.of("dead_letters_waiting"))).text("findings.0"))
+                .isEqualTo("dead_letters_waiting");
+        api.post(tenant.accountPath() + "/streams", Map.of("name", "FAILED", "subjects", List.of("dead.>")));
+        Sample sample = SampleOf.account(
+                0, stream("config:{name:'FAILED',subjects:['dead.>'],max_bytes:-1}", ""), stream("", "", consumer("", "")));
+        bean(TestingBroker.class).publish(tenant.account(), "dead.unrelated", "x");
+        sampled(0, sample);
+        assertThat(alerts()).isEmpty();
+
+        bean(TestingBroker.class).publish(tenant.account(), "dead.S.C", "x");
+        sampled(60, sample);
+        assertThat(alerts().findValuesAsText("kind")).containsExactly("dead_letters_waiting", "dead_letters_waiting");
+        assertThat(api.get(tenant.accountPath() + "/findings").body().findValuesAsText("kind"))
+                .containsExactly("dead_letters_waiting", "no_byte_limit");
+        assertThat(PostgresResource.force("update advisor_state set omitted = 0 where findings like '%letters_waiting%'"
+                        + " or id in (select account_id from alert_rule where condition::jsonb ->> 'findings' like '%waiting%')"))
+                .as("rows that the previous release could not read")
+                .isZero();
+    }
+
+    @Test
+    void aRuleSaysThatItCannotFireUntilItCan() {
+        api.post(tenant.accountPath() + "/streams", Map.of("name", "ORDERS"));
+        String rules = tenant.accountPath() + "/alert-rules";
+        ApiClient.Answer made =
+                api.post(rules, SampleOf.json("name:'r',metric:'stream_bytes',threshold_percent:80,stream:'orders'"));
+        assertThat(made.text("warnings.0")).endsWith("there is no stream orders. Did you mean ORDERS?");
+        assertThat(api.patch("/v1/alert-rules/" + made.text("id"), Map.of("stream", "ORDERS")).text("warnings.0"))
+                .contains("a percentage needs a limit");
+        assertThat(api.get(rules).body().at("/data/0/warnings")).hasSize(1);
+        api.patch(tenant.accountPath() + "/streams/ORDERS", Map.of("max_bytes", 1_000_000), "If-Match", "*");
+        assertThat(api.get(rules).body().at("/data/0/warnings")).isEmpty();
+    }
+
+    @Test
+    void aDeletedAccountClosesItsAlertsAndFreesItsRules() throws SQLException {
+        String hook = webhook(tenant, receiver.url()).text("id");
+        String rule = lagRule("0s", hook);
+        lag(0, 50);
+        PostgresResource.force("insert into alert_rule select id || n, org_id, account_id, name || n, false, condition,"
+                + " channel_ids, version, created_at, updated_at from alert_rule, generate_series(1, 99) n where id = '" + rule + "'");
+        assertThat(api.post(tenant.accountPath() + "/alert-rules", Map.of("name", "more")).code())
+                .isEqualTo("state_conflict");
+
+        api.patch(tenant.accountPath(), Map.of("deletion_protection", false), "If-Match", "*");
+        api.delete(tenant.accountPath(), "If-Match", "*");
+        String next = api.post("/v1/projects/" + tenant.project() + "/accounts", Map.of("name", "next")).text("id");
+        assertThat(api.post("/v1/accounts/" + next + "/alert-rules", Map.of("name", "more")).status())
+                .isEqualTo(201);
+        Await.until(PATIENT, () -> {
+            bean(Sampler.class).sampleNow(tenant.account());
+            return receiver.requests().size() == 2 ? true : null;
+        });
+        assertThat(received(1).at("/alert/resolution").asText()).isEqualTo("deleted");
+    }
+
+    private JsonNode received(int index) {
+        return SampleOf.json("body:" + receiver.requests().get(index).body()).path("body");
     }
 
     private static void assertSigned(TestingReceiver.Request request, String secret) {

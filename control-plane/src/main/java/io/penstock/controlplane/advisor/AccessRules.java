@@ -2,6 +2,7 @@ package io.penstock.controlplane.advisor;
 
 import io.penstock.controlplane.advisor.Finding.Evidence;
 import io.penstock.controlplane.advisor.Finding.Severity;
+import io.penstock.controlplane.edge.EdgeSiteStates;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -145,7 +146,7 @@ final class AccessRules {
                 ""));
     }
 
-    private Optional<Finding> flapping(Facts.Site site, Instant restarted) {
+    private Optional<Finding> flapping(EdgeSiteStates.State site, Instant restarted) {
         Instant from = later(facts.now().minus(thresholds.window()), restarted);
         long reconnects = site.reconnects().stream().filter(from::isBefore).count();
         if (reconnects < thresholds.flappingReconnects()) {
@@ -160,9 +161,9 @@ final class AccessRules {
                         .formatted(
                                 Figures.count(reconnects, "time"),
                                 Figures.span(thresholds.window()),
-                                site.lastReason() == null
+                                site.lastDisconnectReason() == null
                                         ? ""
-                                        : " The last link ended with: " + site.lastReason() + "."),
+                                        : " The last link ended with: " + site.lastDisconnectReason() + "."),
                 List.of(Evidence.count("Reconnects in " + Figures.span(thresholds.window()), reconnects)),
                 "The cause is at the site. Look for a restarting server, two servers with one name, and a firewall that cuts idle links.",
                 List.of(new Fix(

@@ -102,7 +102,11 @@ class Advisor {
             if (row.checkedAt != null && sample.time().isBefore(row.checkedAt)) {
                 return null;
             }
-            Review review = states.review(row).next(facts, Thresholds.of(states.settings(row)));
+            Thresholds thresholds = Thresholds.of(states.settings(row));
+            Review review = states.review(row).next(facts, thresholds);
+            if (new IncidentRules(facts, thresholds).needsWatching()) {
+                samples.wakeInTransaction(sample.accountId());
+            }
             states.store(row, review);
             row.checkedAt = sample.time();
             row.complete = facts.isComplete();

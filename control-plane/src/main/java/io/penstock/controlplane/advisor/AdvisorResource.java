@@ -60,7 +60,8 @@ public class AdvisorResource {
             long flappingReconnects,
             String abandonedAfter,
             String unusedAfter,
-            String expiringWithin) {
+            String expiringWithin,
+            String outageAfter) {
         static AdvisorSettings of(Thresholds set) {
             return new AdvisorSettings(
                     Spans.text(set.window()),
@@ -68,7 +69,8 @@ public class AdvisorResource {
                     set.flappingReconnects(),
                     Spans.text(set.abandonedAfter()),
                     Spans.text(set.unusedAfter()),
-                    Spans.text(set.expiringWithin()));
+                    Spans.text(set.expiringWithin()),
+                    Spans.text(set.outageAfter()));
         }
     }
 
@@ -79,7 +81,8 @@ public class AdvisorResource {
             Long flappingReconnects,
             String abandonedAfter,
             String unusedAfter,
-            String expiringWithin) {}
+            String expiringWithin,
+            String outageAfter) {}
 
     @GET
     @Requires(Permission.STREAMS_READ)

@@ -30,4 +30,7 @@ public class AdvisorStateEntity extends TenantEntity {
 
     /** JSON list of {@link Review.Entry}. */
     public String findings;
+
+    /** As {@link #findings}, for the kinds that are {@linkplain FindingKind#isIncident stored apart}. */
+    public String incidents;
 }

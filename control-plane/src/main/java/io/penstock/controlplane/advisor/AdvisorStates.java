@@ -6,7 +6,10 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.LockModeType;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads and writes the advisor's rows, in the caller's transaction. */
 @ApplicationScoped
@@ -46,7 +49,10 @@ public class AdvisorStates {
     }
 
     List<Review.Entry> entries(AdvisorStateEntity row) {
-        return List.of(json.read(row.findings, Review.Entry[].class));
+        return Stream.of(row.findings, row.incidents)
+                .flatMap(stored -> Stream.of(json.read(stored, Review.Entry[].class)))
+                .sorted(Review.WORST_FIRST)
+                .toList();
     }
 
     Review review(AdvisorStateEntity row) {
@@ -54,7 +60,11 @@ public class AdvisorStates {
     }
 
     void store(AdvisorStateEntity row, Review review) {
-        row.findings = json.write(review.entries().stream().limit(MAX_FINDINGS).toList());
+        Map<Boolean, List<Review.Entry>> byIncident = review.entries().stream()
+                .limit(MAX_FINDINGS)
+                .collect(Collectors.partitioningBy(entry -> entry.finding().kind().isIncident()));
+        row.findings = json.write(byIncident.get(false));
+        row.incidents = json.write(byIncident.get(true));
         row.trends = json.write(review.memory());
     }
 

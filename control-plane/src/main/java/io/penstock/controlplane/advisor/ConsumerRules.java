@@ -149,14 +149,7 @@ final class ConsumerRules {
         if (canHaveDeadLetters() && (!hasDeadLetters() || maxDeliver() <= 0 || maxDeliver() > usualDeliveries())) {
             fixes.add(deadLetters(maxDeliver() > 0 ? Math.min(maxDeliver(), usualDeliveries()) : usualDeliveries()));
         }
-        fixes.add(new Fix(
-                "pause",
-                Fix.Action.PAUSE_CONSUMER,
-                "Pause for " + Figures.span(PAUSE),
-                "The consumer delivers nothing for " + Figures.span(PAUSE)
-                        + " and then resumes by itself. Its messages wait in the stream.",
-                List.of(),
-                Fix.newBody().put("for", Spans.text(PAUSE))));
+        pause().ifPresent(fixes::add);
         return finding(
                 FindingKind.REDELIVERY_STORM,
                 Severity.WARNING,
@@ -174,6 +167,22 @@ final class ConsumerRules {
                                 consumer.info().path("num_redelivered").asLong())),
                 "Workers should nak with a delay what may work later, and terminate what never will.",
                 fixes);
+    }
+
+    /** Not offered where waiting messages would expire during the pause. */
+    private Optional<Fix> pause() {
+        Duration maxAge = Duration.ofNanos(stream.info().at("/config/max_age").asLong());
+        if (maxAge.isPositive() && maxAge.compareTo(PAUSE.plus(consumer.lag().orElse(Duration.ZERO))) <= 0) {
+            return Optional.empty();
+        }
+        return Optional.of(new Fix(
+                "pause",
+                Fix.Action.PAUSE_CONSUMER,
+                "Pause for " + Figures.span(PAUSE),
+                "The consumer delivers nothing for " + Figures.span(PAUSE)
+                        + " and then resumes by itself. Its messages wait in the stream, whose limits still apply.",
+                List.of(),
+                Fix.newBody().put("for", Spans.text(PAUSE))));
     }
 
     private Optional<Finding> unboundedOrLost() {
@@ -212,8 +221,6 @@ final class ConsumerRules {
     }
 
     private Fix deadLetters(long deliveries) {
-        String subject = ConsumerMetadata.deadLetterSubject(consumer.info())
-                .orElse("dead." + stream.name() + "." + consumer.name());
         List<Fix.Change> changes = new ArrayList<>();
         if (deliveries != maxDeliver()) {
             changes.add(new Fix.Change(
@@ -222,16 +229,16 @@ final class ConsumerRules {
                     Long.toString(deliveries)));
         }
         if (!hasDeadLetters()) {
-            changes.add(new Fix.Change("dead_letter_subject", "none", subject));
+            changes.add(new Fix.Change("dead_letter_subject", "none", "one for this consumer"));
         }
         return new Fix(
                 "keep_dead_letters",
                 Fix.Action.SET_UP_DEAD_LETTERS,
                 "Keep dead letters after " + Figures.count(deliveries, "attempt"),
                 "A message that fails this often becomes a dead letter, which you can redrive. If no stream takes the subject, "
-                        + "DEAD_LETTERS is created or extended.",
+                        + "the region's dead-letter stream is created or extended.",
                 changes,
-                Fix.newBody().put("subject", subject).put("max_deliver", deliveries));
+                Fix.newBody().put("max_deliver", deliveries));
     }
 
     private Optional<Finding> abandoned() {

@@ -77,7 +77,7 @@ final class DurabilityRules {
                 List.of(stored(stream), Evidence.count("Replicas", replicas)),
                 "Storage cannot be changed in place. "
                         + (canCopy
-                                ? "To switch, stop the publishers, delete this stream and promote the copy."
+                                ? "To switch, stop the publishers, wait until the copy is current, delete this stream and promote the copy."
                                 : "Create it again with file storage and move its clients.")
                         + " Dismiss this for a cache.",
                 canCopy ? List.of(copyOnDisk(stream, copy)) : List.of());
@@ -85,9 +85,9 @@ final class DurabilityRules {
 
     private static Fix copyOnDisk(StreamSample stream, String copy) {
         JsonNode config = stream.info().path("config");
-        // A message takes more bytes on disk than in memory.
-        long bytes = Math.max(
-                StreamRules.byteLimitFor(stream), config.path("max_bytes").asLong());
+        // The copy must drop nothing that its origin keeps, and a small message takes up to twice the bytes on disk.
+        long limit = config.path("max_bytes").asLong();
+        long bytes = limit > 0 ? 2 * Math.min(limit, Long.MAX_VALUE / 2) : -1;
         ObjectNode body = Fix.newBody()
                 .put("name", copy)
                 .put("description", "Copy of " + stream.name() + " on disk")
@@ -105,7 +105,7 @@ final class DurabilityRules {
                         + " with file storage. The stream itself stays in memory, and the copy runs slightly behind it.",
                 List.of(
                         new Fix.Change("stream", "none", copy),
-                        new Fix.Change("max_bytes of the copy", "none", Figures.bytes(bytes))),
+                        new Fix.Change("max_bytes of the copy", "none", bytes > 0 ? Figures.bytes(bytes) : "unlimited")),
                 body);
     }
 

@@ -2,6 +2,7 @@ package io.penstock.controlplane.advisor;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.broker.Views;
+import io.penstock.controlplane.edge.EdgeSiteStates;
 import io.penstock.controlplane.sample.Sample;
 import java.time.Instant;
 import java.util.List;
@@ -22,7 +23,8 @@ record Facts(
         int mostReplicas,
         List<Credential> credentials,
         Optional<Set<String>> connectedKeys,
-        Optional<List<Site>> sites) {
+        Optional<List<EdgeSiteStates.State>> sites,
+        DeadLetterCounts.Counted deadLetters) {
 
     /** The newest credentials that are looked at. */
     static final int MAX_CREDENTIALS = 10_000;
@@ -43,9 +45,6 @@ record Facts(
             Instant lastUsedAt,
             Instant expiresAt) {}
 
-    /** An edge site. {@code lastReason} may be null. */
-    record Site(String id, String name, List<Instant> reconnects, String lastReason) {}
-
     Sample sample() {
         return index.sample();
     }
@@ -58,6 +57,7 @@ record Facts(
         return sample().complete()
                 && connectedKeys.isPresent()
                 && sites.isPresent()
+                && deadLetters.complete()
                 && credentials.size() < MAX_CREDENTIALS;
     }
 

@@ -34,6 +34,7 @@ class FactsReader {
     private final LedgerMirror ledger;
     private final ConnectedKeys connected;
     private final EdgeSiteStates sites;
+    private final DeadLetterCounts deadLetters;
 
     FactsReader(
             Tenancy tenancy,
@@ -44,7 +45,8 @@ class FactsReader {
             AdvisorStates states,
             LedgerMirror ledger,
             ConnectedKeys connected,
-            EdgeSiteStates sites) {
+            EdgeSiteStates sites,
+            DeadLetterCounts deadLetters) {
         this.tenancy = tenancy;
         this.database = database;
         this.accounts = accounts;
@@ -54,6 +56,7 @@ class FactsReader {
         this.ledger = ledger;
         this.connected = connected;
         this.sites = sites;
+        this.deadLetters = deadLetters;
     }
 
     private record Rows(boolean anySite, boolean production, List<Facts.Credential> credentials, boolean anyQuiet) {}
@@ -73,12 +76,8 @@ class FactsReader {
                 replicas.most(),
                 rows.credentials(),
                 keys,
-                !rows.anySite()
-                        ? Optional.of(List.of())
-                        : ifTold(() -> sites.read(orgId, account).stream()
-                                .map(site -> new Facts.Site(
-                                        site.id(), site.name(), site.reconnects(), site.lastDisconnectReason()))
-                                .toList()));
+                rows.anySite() ? ifTold(() -> sites.read(orgId, account)) : Optional.of(List.of()),
+                deadLetters.of(sample));
     }
 
     /** The nodes and the ledger are asked only when a credential is halfway to being unused. */

@@ -9,6 +9,9 @@ import java.util.Locale;
 /** Writes figures for people. Pure. */
 public final class Figures {
     private static final List<String> SIZES = List.of("B", "KB", "MB", "GB", "TB", "PB", "EB");
+    private static final List<String> BINARY_SIZES = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
+    private static final int KIB = 1024;
+    private static final int MIB = KIB * KIB;
     private static final int THOUSAND = 1000;
 
     private Figures() {}
@@ -21,13 +24,18 @@ public final class Figures {
         return count(count) + " " + noun + (count == 1 ? "" : "s");
     }
 
+    /** As in the console, a size that is round only in binary units is written in those. */
     public static String bytes(long bytes) {
+        boolean binary = bytes < MIB
+                ? bytes % KIB == 0 && bytes % THOUSAND != 0
+                : bytes % (MIB / 4) == 0 && bytes % (THOUSAND * THOUSAND) != 0;
+        int step = binary ? KIB : THOUSAND;
         double value = (double) bytes;
         int unit = 0;
-        for (; value >= THOUSAND; unit++) {
-            value /= THOUSAND;
+        for (; value >= step; unit++) {
+            value /= step;
         }
-        return oneDecimal(value) + " " + SIZES.get(unit);
+        return oneDecimal(value) + " " + (binary ? BINARY_SIZES : SIZES).get(unit);
     }
 
     public static String span(Duration span) {

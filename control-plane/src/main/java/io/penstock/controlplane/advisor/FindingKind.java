@@ -18,7 +18,10 @@ public enum FindingKind {
     NO_REPLICA_TO_SPARE(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
     EDGE_SITE_FLAPPING(Permission.CREDENTIALS_READ, Permission.CREDENTIALS_WRITE),
     CREDENTIAL_UNUSED(Permission.CREDENTIALS_READ, Permission.CREDENTIALS_WRITE),
-    CREDENTIAL_EXPIRING(Permission.CREDENTIALS_READ, Permission.CREDENTIALS_WRITE);
+    CREDENTIAL_EXPIRING(Permission.CREDENTIALS_READ, Permission.CREDENTIALS_WRITE),
+    DEAD_LETTERS_WAITING(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
+    ORIGIN_STALLED(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
+    EDGE_SITE_DISCONNECTED(Permission.CREDENTIALS_READ, Permission.CREDENTIALS_WRITE);
 
     private final Permission read;
     private final Permission write;
@@ -34,6 +37,11 @@ public enum FindingKind {
 
     Permission write() {
         return write;
+    }
+
+    /** The previous release fails on reading these kinds, so they are stored apart from the others. */
+    public boolean isIncident() {
+        return this == DEAD_LETTERS_WAITING || this == ORIGIN_STALLED || this == EDGE_SITE_DISCONNECTED;
     }
 
     @JsonValue

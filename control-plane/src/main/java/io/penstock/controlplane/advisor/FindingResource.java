@@ -91,10 +91,10 @@ public class FindingResource {
 
     /** A fix as it is shown. {@code confirm} is the name that a request must repeat, or null. */
     public record FindingFix(
-            String id, String label, String effect, List<Fix.Change> changes, String permission, String confirm) {}
+            String id, String label, String effect, List<Fix.Change> changes, String permission, String confirm, Long maxBytes) {}
 
-    /** Without {@code fix}, the finding's first one. */
-    public record FixRequest(String fix, String confirm) {}
+    /** Without {@code fix}, the finding's first one. {@code maxBytes} replaces the size that it proposes. */
+    public record FixRequest(String fix, String confirm, Long maxBytes) {}
 
     /** {@code removes} is known in a dry run only, and {@code creds} comes from a fix that issues a credential. */
     public record FixResult(boolean applied, FindingFix fix, JsonNode removes, String creds) {
@@ -152,7 +152,7 @@ public class FindingResource {
         Finding finding =
                 stored(account, id).orElseThrow(ProblemException::notFound).finding();
         Etags.require(ifMatch, finding.etag());
-        Fix fix = chosen(finding, form.fix());
+        Fix fix = sized(chosen(finding, form.fix()), form.maxBytes());
         Permission permission = fix.action().permission(finding.target());
         String org = access.require(account, permission).orgId();
         if (dryRun) {
@@ -258,6 +258,17 @@ public class FindingResource {
         }
     }
 
+    private static Fix sized(Fix fix, Long maxBytes) {
+        if (maxBytes == null) {
+            return fix;
+        }
+        if (fix.proposedMaxBytes() == null) {
+            throw ProblemException.invalidField(
+                    ErrorCode.VALIDATION_FAILED, "max_bytes", "value", "the fix " + fix.id() + " takes no size");
+        }
+        return fix.withMaxBytes(maxBytes);
+    }
+
     private static Fix chosen(Finding finding, String id) {
         if (finding.fixes().isEmpty()) {
             throw ProblemException.of(ErrorCode.STATE_CONFLICT, "This finding has no fix. " + finding.advice());
@@ -312,6 +323,7 @@ public class FindingResource {
                 fix.effect(),
                 fix.changes(),
                 fix.action().permission(finding.target()).code(),
-                fix.action().needsConfirmation() ? finding.target().name() : null);
+                fix.action().needsConfirmation() ? finding.target().name() : null,
+                fix.proposedMaxBytes());
     }
 }

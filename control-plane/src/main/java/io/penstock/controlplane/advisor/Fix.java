@@ -48,6 +48,24 @@ public record Fix(String id, Action action, String label, String effect, List<Ch
     /** A setting before and after, as people read it. */
     public record Change(String field, String from, String to) {}
 
+    /** The byte limit that the fix proposes and a request may replace; null if there is none. */
+    Long proposedMaxBytes() {
+        return action == Action.UPDATE_STREAM && body.has("max_bytes") ? body.get("max_bytes").asLong() : null;
+    }
+
+    Fix withMaxBytes(long bytes) {
+        String size = Figures.bytes(bytes);
+        return new Fix(
+                id,
+                action,
+                label.replace(Figures.bytes(proposedMaxBytes()), size),
+                effect,
+                changes.stream()
+                        .map(one -> "max_bytes".equals(one.field()) ? new Change(one.field(), one.from(), size) : one)
+                        .toList(),
+                body.deepCopy().put("max_bytes", bytes));
+    }
+
     static ObjectNode newBody() {
         return JsonNodeFactory.instance.objectNode();
     }

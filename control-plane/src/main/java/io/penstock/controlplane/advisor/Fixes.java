@@ -111,7 +111,21 @@ class Fixes {
         }
         StreamAccess.Found found = streamAccess.find(account, target.stream(), permission);
         requireSame(finding, Basis.of(found.info()));
+        requireRoom(fix, found.info());
         return Views.etag(found.info(), found.deletionProtection());
+    }
+
+    /** A fix never removes stored messages and never lowers a limit. */
+    private static void requireRoom(Fix fix, JsonNode stream) {
+        long stored = stream.at("/state/bytes").asLong();
+        long least = Math.max(stored, stream.at("/config/max_bytes").asLong());
+        if (fix.proposedMaxBytes() != null && fix.proposedMaxBytes() <= least) {
+            throw ProblemException.invalidField(
+                    ErrorCode.VALIDATION_FAILED,
+                    "max_bytes",
+                    "range",
+                    "more than " + Figures.bytes(least) + (least == stored ? ", which the stream holds now" : ", its present limit"));
+        }
     }
 
     private static void requireSame(Finding finding, String basis) {

@@ -18,6 +18,9 @@ import java.util.TreeMap;
 public record Review(List<Entry> entries, Memory memory) {
     static final Review NONE = new Review(List.of(), new Memory(false, Map.of(), Map.of()));
 
+    static final Comparator<Entry> WORST_FIRST = Comparator.comparing((Entry entry) -> entry.finding().severity())
+            .thenComparing(entry -> entry.finding().key());
+
     /** Three for each consumer and two for each stream of the largest sample. */
     private static final int MAX_MARKS = 35_000;
 
@@ -41,7 +44,7 @@ public record Review(List<Entry> entries, Memory memory) {
         for (StreamSample stream : facts.sample().streams()) {
             complete &= stream.hasState() && stream.consumersComplete();
             if (stream.hasState()) {
-                new StreamRules(thresholds, stream).check(trends, verdicts);
+                new StreamRules(thresholds, stream, facts.deadLetters().holders().contains(stream.name())).check(trends, verdicts);
                 durability.check(stream, verdicts);
                 stream.consumers().stream()
                         .filter(ConsumerRules::isDurable)
@@ -49,6 +52,7 @@ public record Review(List<Entry> entries, Memory memory) {
                                 new ConsumerRules(facts.now(), thresholds, stream, consumer).check(trends, verdicts));
             }
         }
+        new IncidentRules(facts, thresholds).check(verdicts);
         AccessRules access = new AccessRules(facts, thresholds);
         access.check(memory.seen(), verdicts);
         return new Review(
@@ -76,8 +80,7 @@ public record Review(List<Entry> entries, Memory memory) {
                             ? new Entry(finding, facts.now(), true, null)
                             : new Entry(finding, known.since(), true, known.dismissal()));
         });
-        next.sort(Comparator.comparing((Entry entry) -> entry.finding().severity())
-                .thenComparing(entry -> entry.finding().key()));
+        next.sort(WORST_FIRST);
         return next;
     }
 

@@ -22,8 +22,10 @@ final class StreamRules {
     private final JsonNode config;
     private final JsonNode state;
     private final Target target;
+    private final boolean takesDeadLetters;
 
-    StreamRules(Thresholds thresholds, StreamSample stream) {
+    StreamRules(Thresholds thresholds, StreamSample stream, boolean takesDeadLetters) {
+        this.takesDeadLetters = takesDeadLetters;
         this.thresholds = thresholds;
         this.stream = stream;
         this.config = stream.info().path("config");
@@ -36,7 +38,7 @@ final class StreamRules {
     }
 
     /** A round number that is at least twice what the stream holds. */
-    static long byteLimitFor(StreamSample stream) {
+    private static long byteLimitFor(StreamSample stream) {
         long least = Math.max(
                 SMALLEST_BYTE_LIMIT, 2 * stream.info().at("/state/bytes").asLong());
         return LongStream.iterate(1, power -> power * 10)
@@ -78,15 +80,11 @@ final class StreamRules {
     }
 
     private Finding noByteLimit() {
-        long bytes = byteLimitFor(stream);
-        boolean drops = !refusesWhenFull() && keepsReadMessages();
-        List<Fix.Change> changes =
-                new ArrayList<>(List.of(new Fix.Change("max_bytes", "unlimited", Figures.bytes(bytes))));
-        ObjectNode body = Fix.newBody().put("max_bytes", bytes);
-        // Work queues and interest streams hold only messages that are still needed.
-        if (!drops && !refusesWhenFull()) {
-            changes.add(new Fix.Change("discard", "old", "new"));
-            body.put("discard", "new");
+        // Work queues, interest streams and dead-letter streams hold only messages that are still needed.
+        boolean drops = !refusesWhenFull() && keepsReadMessages() && !takesDeadLetters;
+        List<Fix> fixes = new ArrayList<>(List.of(byteLimit("set_byte_limit", "Limit it to ", drops)));
+        if (drops && stream.consumers().stream().anyMatch(ConsumerRules::isDurable)) {
+            fixes.add(byteLimit("refuse_beyond_limit", "Refuse messages beyond ", false));
         }
         return finding(
                 FindingKind.NO_BYTE_LIMIT,
@@ -96,15 +94,27 @@ final class StreamRules {
                 List.of(
                         Evidence.bytes("Stored", state.path("bytes").asLong()),
                         Evidence.count("Messages", state.path("messages").asLong())),
-                "If the stream will need more, set a higher limit in its settings.",
-                List.of(new Fix(
-                        "set_byte_limit",
-                        Fix.Action.UPDATE_STREAM,
-                        "Limit it to " + Figures.bytes(bytes),
-                        "The limit is reserved from the account's storage. Nothing is removed now; when the stream is full, "
-                                + (drops ? "its oldest messages are dropped." : "new messages are refused."),
-                        changes,
-                        body)));
+                "Choose a size that holds the longest backlog that you expect.",
+                fixes);
+    }
+
+    private Fix byteLimit(String id, String label, boolean drops) {
+        long bytes = byteLimitFor(stream);
+        List<Fix.Change> changes =
+                new ArrayList<>(List.of(new Fix.Change("max_bytes", "unlimited", Figures.bytes(bytes))));
+        ObjectNode body = Fix.newBody().put("max_bytes", bytes);
+        if (!drops && !refusesWhenFull()) {
+            changes.add(new Fix.Change("discard", "old", "new"));
+            body.put("discard", "new");
+        }
+        return new Fix(
+                id,
+                Fix.Action.UPDATE_STREAM,
+                label + Figures.bytes(bytes),
+                "The limit is reserved from the account's storage. Nothing is removed now; when the stream is full, "
+                        + (drops ? "its oldest messages are dropped, read or not." : "new messages are refused."),
+                changes,
+                body);
     }
 
     private Optional<Finding> dropping(Trends trends, Trends.Counter counter) {
@@ -202,7 +212,7 @@ final class StreamRules {
                 "raise_limit",
                 Fix.Action.UPDATE_STREAM,
                 "Raise " + field + " to " + words.apply(next),
-                "The stream gets twice the room, from the account's storage. Nothing is removed, and lost messages do not come back.",
+                "The stream gets more room, from the account's storage. Nothing is removed, and lost messages do not come back.",
                 List.of(new Fix.Change(field, words.apply(limit(field)), words.apply(next))),
                 Fix.newBody().put(field, next));
     }

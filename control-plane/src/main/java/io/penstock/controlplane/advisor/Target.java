@@ -3,6 +3,8 @@ package io.penstock.controlplane.advisor;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.penstock.controlplane.sample.StreamSample;
 import io.penstock.controlplane.stream.StreamKind;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
@@ -59,6 +61,23 @@ public record Target(Type type, String name, String stream, String id) {
             case EDGE_SITE -> "edge site " + name;
             case CREDENTIAL -> "credential " + name;
         };
+    }
+
+    /** The target's page in the console, below its account's. */
+    public String consolePath() {
+        return switch (type) {
+            case ACCOUNT -> "";
+            case STREAM -> "/streams/" + segment(name);
+            case KV_BUCKET -> "/kv/" + segment(name);
+            case OBJECT_BUCKET -> "/objects/" + segment(name);
+            case CONSUMER -> "/streams/" + segment(stream) + "/consumers/" + segment(name);
+            case EDGE_SITE -> "/edge-sites/" + id;
+            case CREDENTIAL -> "/credentials";
+        };
+    }
+
+    private static String segment(String name) {
+        return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
     /** Whether the sample shows the state of this stream or consumer, or proves that it is gone. */

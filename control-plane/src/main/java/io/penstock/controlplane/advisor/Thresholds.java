@@ -12,10 +12,11 @@ record Thresholds(
         long flappingReconnects,
         Duration abandonedAfter,
         Duration unusedAfter,
-        Duration expiringWithin) {
+        Duration expiringWithin,
+        Duration outageAfter) {
 
     static final Thresholds DEFAULTS = new Thresholds(
-            Duration.ofMinutes(15), 100, 3, Duration.ofDays(1), Duration.ofDays(30), Duration.ofDays(14));
+            Duration.ofMinutes(15), 100, 3, Duration.ofDays(1), Duration.ofDays(30), Duration.ofDays(14), Duration.ofMinutes(2));
 
     private static final Duration SHORTEST = Duration.ofSeconds(1);
     private static final Duration LONGEST = Duration.ofDays(365);
@@ -33,7 +34,8 @@ record Thresholds(
                 count(own, "flapping_reconnects", DEFAULTS.flappingReconnects, MOST_RECONNECTS),
                 span(own, "abandoned_after", DEFAULTS.abandonedAfter, LONGEST),
                 span(own, "unused_after", DEFAULTS.unusedAfter, LONGEST),
-                span(own, "expiring_within", DEFAULTS.expiringWithin, LONGEST));
+                span(own, "expiring_within", DEFAULTS.expiringWithin, LONGEST),
+                span(own, "outage_after", DEFAULTS.outageAfter, LONGEST));
     }
 
     private static Duration span(JsonNode own, String field, Duration usual, Duration longest) {

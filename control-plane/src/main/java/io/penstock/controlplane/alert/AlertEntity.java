@@ -24,7 +24,7 @@ public class AlertEntity extends TenantEntity {
     public enum Resolution {
         RECOVERED("The condition no longer holds."),
         DISMISSED("Somebody dismissed the finding; it may still hold."),
-        DELETED("The stream or consumer was deleted."),
+        DELETED("The stream, consumer or account was deleted."),
         RULE_CHANGED("The rule was changed, switched off or deleted; the condition may still hold.");
 
         private final String sentence;

@@ -2,9 +2,11 @@ package io.penstock.controlplane.alert;
 
 import io.penstock.controlplane.account.AccountEntity;
 import io.penstock.controlplane.account.AccountViews;
+import io.penstock.controlplane.advisor.AdvisorStates;
 import io.penstock.controlplane.advisor.Reviewed;
 import io.penstock.controlplane.advisor.StoredJson;
 import io.penstock.controlplane.advisor.Target;
+import io.penstock.controlplane.history.FoundDeleted;
 import io.penstock.controlplane.history.Samples;
 import io.penstock.controlplane.web.Ids;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -33,8 +35,8 @@ class Alerting {
     private final StoredJson json;
     private final Ids ids;
     private final Clock clock;
-
     private final Samples samples;
+    private final AdvisorStates advisor;
 
     Alerting(
             RuleRepository rules,
@@ -46,8 +48,9 @@ class Alerting {
             StoredJson json,
             Ids ids,
             Clock clock,
-            Samples samples) {
-
+            Samples samples,
+            AdvisorStates advisor) {
+        this.advisor = advisor;
         this.samples = samples;
         this.rules = rules;
         this.alerts = alerts;
@@ -75,6 +78,15 @@ class Alerting {
         enabled.forEach(rule -> evaluate(account, rule, open.getOrDefault(rule.id, List.of()), seen));
     }
 
+    /** A deleted account is no longer checked, so its incidents at PagerDuty would stay open. */
+    void accountDeleted(@Observes FoundDeleted event) {
+        AccountEntity account = event.account();
+        if (rules.count("accountId", account.id) > 0) {
+            advisor.lock(event.scope(), account.id);
+            alerts.open(account.id).forEach(alert -> end(account, alert, AlertEntity.Resolution.DELETED));
+        }
+    }
+
     /** Pending alerts start again under the new condition. With {@code ended}, the firing ones are closed. */
     void ruleChanged(AccountEntity account, RuleEntity rule, boolean ended) {
         alerts.open(account.id).stream()
@@ -83,7 +95,7 @@ class Alerting {
     }
 
     private void evaluate(AccountEntity account, RuleEntity rule, List<AlertEntity> open, Condition.Seen seen) {
-        Condition condition = json.read(rule.condition, Condition.class);
+        Condition condition = Condition.read(rule.condition, json);
         Instant now = seen.sample().sample().time();
         Set<String> kept = new HashSet<>();
         for (AlertEntity alert : open) {
@@ -127,19 +139,22 @@ class Alerting {
 
     private void fireIfDue(
             AccountEntity account, RuleEntity rule, AlertEntity alert, Condition.State.Holds holds, Instant dueSince) {
-        if (alert.state == AlertEntity.State.PENDING && !alert.since.isAfter(dueSince)) {
-            channels.lock(account.orgId);
+        boolean first = alert.state == AlertEntity.State.PENDING;
+        if (first) {
+            if (alert.since.isAfter(dueSince)) {
+                return;
+            }
             describe(alert, rule, holds);
             alert.state = AlertEntity.State.FIRING;
             alert.firedAt = clock.instant();
-            alert.notified = outbox.firing(account, alert, rule.channelIds);
-        } else if (alert.state == AlertEntity.State.FIRING && !alert.notified.containsAll(rule.channelIds)) {
+        }
+        List<String> untold = rule.channelIds.stream()
+                .filter(id -> !alert.notified.contains(id))
+                .toList();
+        if (!untold.isEmpty()) {
             channels.lock(account.orgId);
-            List<String> missed = rule.channelIds.stream()
-                    .filter(id -> !alert.notified.contains(id))
-                    .toList();
-            alert.notified = Stream.concat(alert.notified.stream(), outbox.stillFiring(account, alert, missed).stream())
-                    .toList();
+            List<String> told = outbox.firing(account, alert, untold, first);
+            alert.notified = Stream.concat(alert.notified.stream(), told.stream()).toList();
         }
     }
 

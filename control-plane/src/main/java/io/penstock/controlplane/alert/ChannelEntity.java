@@ -15,20 +15,27 @@ import java.time.Instant;
 public class ChannelEntity extends TenantEntity {
     public enum Type {
         EMAIL,
-        WEBHOOK
+        WEBHOOK,
+        SLACK,
+        PAGERDUTY
     }
 
     public String name;
 
+    /** EMAIL or WEBHOOK, the only types that the previous release can read. */
     @Enumerated(EnumType.STRING)
-    public Type type;
+    private Type type;
 
-    /** The e-mail address or the URL. */
+    /** SLACK or PAGERDUTY for a webhook in that format; else null. */
+    @Enumerated(EnumType.STRING)
+    private Type format;
+
+    /** The e-mail address or the URL; of Slack's URL only the origin. */
     public String target;
 
     public boolean enabled;
 
-    /** A webhook's signing key, sealed. */
+    /** A webhook's signing key, Slack's URL or PagerDuty's routing key, sealed. */
     public byte[] secret;
 
     /** Of the code that was last mailed to the address. */
@@ -49,4 +56,13 @@ public class ChannelEntity extends TenantEntity {
 
     @Column(name = "updated_at")
     public Instant updatedAt;
+
+    Type type() {
+        return format == null ? type : format;
+    }
+
+    void type(Type type) {
+        this.type = type == Type.EMAIL ? Type.EMAIL : Type.WEBHOOK;
+        format = type == this.type ? null : type;
+    }
 }

@@ -16,7 +16,7 @@ public class ChannelRepository extends TenantRepository<ChannelEntity> {
 
     /** Mail goes only to a present member or to a confirmed address. */
     boolean mayReceive(ChannelEntity channel) {
-        return channel.type == ChannelEntity.Type.WEBHOOK
+        return channel.type() != ChannelEntity.Type.EMAIL
                 || channel.confirmed
                 || !getEntityManager()
                         .createNativeQuery("select 1 from membership m join app_user u on u.id = m.user_id"

@@ -44,6 +44,7 @@ public class ChannelResource {
     private final ChannelRepository rows;
     private final DeliveryRepository deliveries;
     private final Channels channels;
+    private final Destinations destinations;
     private final Outbox outbox;
     private final StoredJson json;
     private final Paging paging;
@@ -56,6 +57,7 @@ public class ChannelResource {
             ChannelRepository rows,
             DeliveryRepository deliveries,
             Channels channels,
+            Destinations destinations,
             Outbox outbox,
             StoredJson json,
             Paging paging,
@@ -66,6 +68,7 @@ public class ChannelResource {
         this.rows = rows;
         this.deliveries = deliveries;
         this.channels = channels;
+        this.destinations = destinations;
         this.outbox = outbox;
         this.json = json;
         this.paging = paging;
@@ -102,7 +105,15 @@ public class ChannelResource {
             String type,
             String email,
             String url,
-            Boolean enabled) {}
+            String slackUrl,
+            String routingKey,
+            Boolean enabled)
+            implements Destinations.Form {
+        @Override
+        public String toString() {
+            return "NotificationChannelCreate[" + name + "]";
+        }
+    }
 
     /** What may be changed. */
     public record NotificationChannelPatch(
@@ -111,7 +122,15 @@ public class ChannelResource {
 
             String email,
             String url,
-            Boolean enabled) {}
+            String slackUrl,
+            String routingKey,
+            Boolean enabled)
+            implements Destinations.Form {
+        @Override
+        public String toString() {
+            return "NotificationChannelPatch[" + name + "]";
+        }
+    }
 
     /** The code from the confirmation mail. */
     public record ChannelConfirmation(
@@ -151,7 +170,7 @@ public class ChannelResource {
         NotificationChannelCreate form = bodies.read(body, NotificationChannelCreate.class);
         ChannelEntity.Type type = Codes.parse(ChannelEntity.Type.class, "type", form.type());
         Supplier<Idempotency.Answer> work = () -> {
-            String target = channels.checkedTarget(type, form.email(), form.url());
+            Destinations.Destination target = destinations.ofNew(type, form);
             return change(
                     org,
                     scope -> channels.create(scope, form.name(), type, target, !Boolean.FALSE.equals(form.enabled())),
@@ -178,10 +197,7 @@ public class ChannelResource {
             byte[] body) {
         NotificationChannelPatch patch = bodies.read(body, NotificationChannelPatch.class);
         Boolean enabled = bodies.object(body).path("enabled").isNull() ? Boolean.TRUE : patch.enabled();
-        ChannelEntity.Type type = within(org, scope -> rows.get(scope, id).type);
-        String target = patch.email() == null && patch.url() == null
-                ? null
-                : channels.checkedTarget(type, patch.email(), patch.url());
+        Destinations.Destination target = destinations.ofChanged(within(org, scope -> rows.get(scope, id)), patch);
         Idempotency.Answer answer = change(
                 org, scope -> channels.update(scope, locked(scope, id, ifMatch), patch.name(), target, enabled), 200);
         return Response.ok(answer.entity()).header("ETag", answer.etag()).build();
@@ -291,16 +307,16 @@ public class ChannelResource {
 
     /** A URL's path may hold a receiver's secret, so only who may change the channel sees it. */
     private NotificationChannel view(Scope scope, ChannelEntity row, String secret) {
-        boolean byMail = row.type == ChannelEntity.Type.EMAIL;
+        boolean byMail = row.type() == ChannelEntity.Type.EMAIL;
         boolean whole = byMail || scope.rights().allows(Permission.ACCOUNTS_WRITE, null);
         String target = whole ? row.target : WebhookUrl.parse(row.target).origin();
         return new NotificationChannel(
                 row.id,
                 row.orgId,
                 row.name,
-                Codes.of(row.type),
+                Codes.of(row.type()),
                 byMail ? target : null,
-                byMail ? null : target,
+                byMail || row.type() == ChannelEntity.Type.SLACK ? null : target,
                 row.enabled,
                 rows.mayReceive(row),
                 secret,

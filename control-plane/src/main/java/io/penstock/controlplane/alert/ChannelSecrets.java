@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Optional;
 
-/** The signing keys of webhooks and the codes that confirm e-mail addresses. */
+/** The secrets of channels and the codes that confirm e-mail addresses. */
 @Singleton
 class ChannelSecrets {
     static final Duration CODE_LIFE = Duration.ofDays(1);
@@ -33,6 +33,11 @@ class ChannelSecrets {
         byte[] key = secrets.random(WebhookSignature.KEY_BYTES);
         channel.secret = secrets.seal(KEY_LABEL, owner(channel.id), key);
         return WebhookSignature.secret(key);
+    }
+
+    /** Seals a secret that the receiver issued. */
+    void keep(ChannelEntity channel, String secret) {
+        channel.secret = secrets.seal(KEY_LABEL, owner(channel.id), secret.getBytes(StandardCharsets.UTF_8));
     }
 
     /** Empty if the session secret that sealed the key is no longer accepted. */

@@ -1,6 +1,5 @@
 package io.penstock.controlplane.alert;
 
-import io.penstock.controlplane.advisor.Codes;
 import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.mail.Mails;
 import io.penstock.controlplane.problem.ErrorCode;
@@ -10,26 +9,19 @@ import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.web.Background;
 import io.penstock.controlplane.web.Ids;
 import io.penstock.controlplane.webhook.WebhookUrl;
-import io.penstock.controlplane.webhook.Webhooks;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.regex.Pattern;
 
-/** Changes of notification channels. Every method but {@link #checkedTarget} and {@link #mail} runs in its caller's transaction. */
+/** Changes of notification channels. Every method but {@link #mail} runs in its caller's transaction. */
 @ApplicationScoped
 class Channels {
-    private static final int MAX_EMAIL_CHARACTERS = 254;
-    private static final Pattern EMAIL =
-            Pattern.compile("[A-Za-z0-9_%+'=#-]+(\\.[A-Za-z0-9_%+'=#-]+)*@[A-Za-z0-9-]+(\\.[A-Za-z0-9-]+)+");
-
     private final ChannelRepository rows;
     private final RuleRepository rules;
     private final ChannelSecrets secrets;
     private final Quotas quotas;
-    private final Webhooks webhooks;
     private final Mails mails;
     private final Background background;
     private final AlertLimits limits;
@@ -42,7 +34,6 @@ class Channels {
             RuleRepository rules,
             ChannelSecrets secrets,
             Quotas quotas,
-            Webhooks webhooks,
             Mails mails,
             Background background,
             AlertLimits limits,
@@ -53,7 +44,6 @@ class Channels {
         this.rules = rules;
         this.secrets = secrets;
         this.quotas = quotas;
-        this.webhooks = webhooks;
         this.mails = mails;
         this.background = background;
         this.limits = limits;
@@ -70,30 +60,7 @@ class Channels {
         }
     }
 
-    /** The address that fits the type. It may wait for a name lookup, so call it outside a transaction. */
-    String checkedTarget(ChannelEntity.Type type, String email, String url) {
-        boolean byMail = type == ChannelEntity.Type.EMAIL;
-        String field = byMail ? "email" : "url";
-        if ((byMail ? url : email) != null) {
-            throw invalid(
-                    byMail ? "url" : "email", "a channel of type " + Codes.of(type) + " takes " + field + " instead");
-        }
-        String target = Objects.toString(byMail ? email : url, "").strip();
-        if (byMail) {
-            if (target.length() > MAX_EMAIL_CHARACTERS || !EMAIL.matcher(target).matches()) {
-                throw invalid(field, "one e-mail address, such as oncall@example.com");
-            }
-            return target;
-        }
-        try {
-            webhooks.check(WebhookUrl.parse(target));
-            return target;
-        } catch (IllegalArgumentException refused) {
-            throw invalid(field, refused.getMessage());
-        }
-    }
-
-    Changed create(Scope scope, String name, ChannelEntity.Type type, String target, boolean enabled) {
+    Changed create(Scope scope, String name, ChannelEntity.Type type, Destinations.Destination to, boolean enabled) {
         rows.lock(scope.orgId());
         if (rows.count("orgId", scope.orgId()) >= limits.channels()) {
             throw ProblemException.of(
@@ -104,8 +71,11 @@ class Channels {
         row.id = ids.next("chan");
         row.orgId = scope.orgId();
         row.name = name;
-        row.type = type;
-        row.target = target;
+        row.type(type);
+        row.target = to.target();
+        if (to.secret() != null) {
+            secrets.keep(row, to.secret());
+        }
         row.enabled = enabled;
         row.createdAt = clock.instant();
         row.updatedAt = row.createdAt;
@@ -117,17 +87,21 @@ class Channels {
     }
 
     /** Null leaves a value as it is. A new e-mail address needs a new confirmation. */
-    Changed update(Scope scope, ChannelEntity row, String name, String target, Boolean enabled) {
+    Changed update(Scope scope, ChannelEntity row, String name, Destinations.Destination to, Boolean enabled) {
         List<Object> before = List.of(row.name, row.target, row.enabled);
         String code = null;
-        if (target != null && !target.equals(row.target)) {
-            row.target = target;
+        boolean newSecret = to != null && to.secret() != null;
+        if (newSecret) {
+            secrets.keep(row, to.secret());
+        }
+        if (to != null && !to.target().equals(row.target)) {
+            row.target = to.target();
             row.confirmed = false;
             code = codeIfNeeded(row);
         }
         row.name = Objects.requireNonNullElse(name, row.name);
         row.enabled = Objects.requireNonNullElse(enabled, row.enabled);
-        if (!before.equals(List.of(row.name, row.target, row.enabled))) {
+        if (newSecret || !before.equals(List.of(row.name, row.target, row.enabled))) {
             save(scope, "updated", row);
         }
         return new Changed(row, null, code);
@@ -145,8 +119,8 @@ class Channels {
     }
 
     Changed rotateSecret(Scope scope, ChannelEntity row) {
-        if (row.type != ChannelEntity.Type.WEBHOOK) {
-            throw ProblemException.of(ErrorCode.STATE_CONFLICT, "Only a webhook has a secret.");
+        if (row.type() != ChannelEntity.Type.WEBHOOK) {
+            throw ProblemException.of(ErrorCode.STATE_CONFLICT, "Only a webhook has a signing secret.");
         }
         String secret = secrets.newKey(row);
         save(scope, "secret_rotated", row);
@@ -197,7 +171,7 @@ class Channels {
 
     /** The log gets no URL's path, which may hold a receiver's secret. */
     void record(Scope scope, String verb, ChannelEntity row) {
-        String to = row.type == ChannelEntity.Type.EMAIL
+        String to = row.type() == ChannelEntity.Type.EMAIL
                 ? row.target
                 : WebhookUrl.parse(row.target).origin();
         audit.success(

@@ -1,10 +1,13 @@
 package io.penstock.controlplane.alert;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.advisor.Codes;
 import io.penstock.controlplane.advisor.Figures;
+import io.penstock.controlplane.advisor.Finding;
 import io.penstock.controlplane.advisor.FindingKind;
 import io.penstock.controlplane.advisor.Review;
 import io.penstock.controlplane.advisor.SampleIndex;
+import io.penstock.controlplane.advisor.StoredJson;
 import io.penstock.controlplane.advisor.Target;
 import io.penstock.controlplane.sample.StreamSample;
 import io.penstock.controlplane.web.Durations;
@@ -17,7 +20,7 @@ import java.util.stream.Stream;
 /**
  * When a rule fires: on findings if {@code metric} is null, else on a threshold. Pure.
  *
- * @param findings empty for every kind
+ * @param findings empty for every finding but advice
  * @param stream null for every stream, like {@code consumer}
  * @param threshold in the metric's unit; null when {@code thresholdPercent} is set
  * @param duration how long the condition must hold, in the API's form
@@ -56,6 +59,24 @@ record Condition(
             entries.forEach(entry -> byKey.put(subject(entry).key(), entry));
             return new Seen(sample, byKey, connectionLimit);
         }
+    }
+
+    static Condition read(String stored, StoredJson json) {
+        ObjectNode fields = json.read(stored, ObjectNode.class);
+        if (fields.has("all_findings")) {
+            fields.set("findings", fields.get("all_findings"));
+        }
+        return json.read(fields.toString(), Condition.class);
+    }
+
+    /** Leaves in {@code findings} only the kinds that the previous release can read. */
+    String stored(StoredJson json) {
+        ObjectNode fields = json.read(json.write(this), ObjectNode.class);
+        if (findings.stream().anyMatch(FindingKind::isIncident)) {
+            fields.set("all_findings", fields.get("findings"));
+            fields.putPOJO("findings", findings.stream().filter(kind -> !kind.isIncident()).toList());
+        }
+        return json.write(fields);
     }
 
     /** The subjects for which the condition may hold now. */
@@ -99,7 +120,7 @@ record Condition(
         return Durations.parse(duration);
     }
 
-    private boolean covers(Subject subject) {
+    boolean covers(Subject subject) {
         Target target = subject.target();
         boolean kind = metric != null
                 ? metric.code().equals(subject.kind())
@@ -111,9 +132,12 @@ record Condition(
                 && (consumer == null || (target.type() == Target.Type.CONSUMER && consumer.equals(target.name())));
     }
 
-    private static State ofFinding(Subject subject, Review.Entry entry) {
+    private State ofFinding(Subject subject, Review.Entry entry) {
         if (entry == null) {
             return new State.Ended(AlertEntity.Resolution.RECOVERED);
+        }
+        if (findings.isEmpty() && entry.finding().severity() == Finding.Severity.INFO) {
+            return new State.Ended(AlertEntity.Resolution.RULE_CHANGED);
         }
         if (entry.dismissal() != null) {
             return new State.Ended(AlertEntity.Resolution.DISMISSED);

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.alert;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import io.penstock.controlplane.advisor.Codes;
 import io.penstock.controlplane.advisor.Figures;
 import io.penstock.controlplane.web.JsonSettings;
@@ -24,6 +25,12 @@ record Notice(
     static final String FIRING = "alert.firing";
     static final String RESOLVED = "alert.resolved";
     static final String TEST = "test";
+
+    /** Slack refuses a body without this field, and its URL may have been saved as a plain webhook. */
+    @JsonProperty(value = "text", access = JsonProperty.Access.READ_ONLY)
+    String text() {
+        return NoticeFormats.slackLine(this);
+    }
 
     /** The paragraphs of a mail. */
     List<String> paragraphs() {

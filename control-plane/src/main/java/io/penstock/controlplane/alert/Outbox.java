@@ -43,8 +43,12 @@ class Outbox {
         this.clock = clock;
     }
 
-    /** Returns the ids of the channels that will get the notice. */
-    List<String> firing(AccountEntity account, AlertEntity alert, List<String> channelIds) {
+    /**
+     * Returns the ids of the channels that will get the notice.
+     *
+     * @param first whether the alert has just fired; only then a notice that cannot be sent is logged
+     */
+    List<String> firing(AccountEntity account, AlertEntity alert, List<String> channelIds, boolean first) {
         Notice notice = notice(Notice.FIRING, "Firing", account, alert);
         List<String> notified = new ArrayList<>();
         for (ChannelEntity channel : channels.list("id in ?1 and enabled", channelIds)) {
@@ -52,24 +56,12 @@ class Outbox {
             Optional<String> obstacle = obstacle(channel)
                     .or(() ->
                             quotas.take(channel.orgId, kind) ? Optional.empty() : Optional.of(quotas.exhausted(kind)));
-            DeliveryEntity row = add(channel, notice);
             if (obstacle.isEmpty()) {
+                add(channel, notice);
                 notified.add(channel.id);
-            } else {
-                row.finish(DeliveryEntity.State.DROPPED, obstacle.get(), clock.instant());
+            } else if (first) {
+                add(channel, notice).finish(DeliveryEntity.State.DROPPED, obstacle.get(), clock.instant());
                 deliveries.prune(channel.id, limits.loggedDeliveries());
-            }
-        }
-        return notified;
-    }
-
-    /** Queues a firing notice for those of the channels that can get it by now, and returns their ids. */
-    List<String> stillFiring(AccountEntity account, AlertEntity alert, List<String> channelIds) {
-        List<String> notified = new ArrayList<>();
-        for (ChannelEntity channel : channels.list("id in ?1 and enabled", channelIds)) {
-            if (obstacle(channel).isEmpty() && quotas.take(channel.orgId, Quotas.Kind.of(channel))) {
-                add(channel, notice(Notice.FIRING, "Firing", account, alert));
-                notified.add(channel.id);
             }
         }
         return notified;
@@ -111,11 +103,14 @@ class Outbox {
     private Notice notice(String type, String word, AccountEntity account, AlertEntity alert) {
         AlertResource.Alert shown = AlertResource.view(alert, json);
         String subject = word + ": " + shown.title() + " (" + shown.target().words() + ", " + account.name + ")";
+        String page = alert.resolution == AlertEntity.Resolution.DELETED
+                ? "/alerts"
+                : shown.target().consolePath();
         return new Notice(
                 type,
                 clock.instant(),
                 subject.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " "),
-                mails.link("/accounts/" + account.id + "/alerts"),
+                mails.link("/accounts/" + account.id + page),
                 account.orgId,
                 account.name,
                 shown);

@@ -22,7 +22,7 @@ class Quotas {
         CONFIRMATIONS;
 
         static Kind of(ChannelEntity channel) {
-            return channel.type == ChannelEntity.Type.EMAIL ? MAILS : WEBHOOKS;
+            return channel.type() == ChannelEntity.Type.EMAIL ? MAILS : WEBHOOKS;
         }
     }
 

@@ -50,6 +50,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** An account's alert rules. */
@@ -68,6 +69,7 @@ public class RuleResource {
     private final ChannelRepository channels;
     private final AdvisorStates advisor;
     private final Alerting alerting;
+    private final RuleWarnings warnings;
     private final Samples samples;
     private final AlertLimits limits;
     private final StoredJson json;
@@ -87,6 +89,7 @@ public class RuleResource {
             ChannelRepository channels,
             AdvisorStates advisor,
             Alerting alerting,
+            RuleWarnings warnings,
             Samples samples,
             AlertLimits limits,
             StoredJson json,
@@ -104,6 +107,7 @@ public class RuleResource {
         this.channels = channels;
         this.advisor = advisor;
         this.alerting = alerting;
+        this.warnings = warnings;
         this.samples = samples;
         this.limits = limits;
         this.json = json;
@@ -130,6 +134,7 @@ public class RuleResource {
             Integer thresholdPercent,
             String duration,
             List<String> channelIds,
+            List<String> warnings,
             Instant createdAt,
             Instant updatedAt,
             String etag)
@@ -158,11 +163,13 @@ public class RuleResource {
     @Path("/accounts/{account}/alert-rules")
     public Paging.Page<AlertRule> list(@PathParam("account") String account, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        return access.require(
+        List<RuleEntity> found = access.require(
+                account, Permission.STREAMS_READ, (scope, _) -> rows.window(scope, "accountId", account, window));
+        Function<Condition, List<String>> warned = warnings.about(
+                access.require(account, Permission.STREAMS_READ).orgId(),
                 account,
-                Permission.STREAMS_READ,
-                (scope, _) -> paging.page(
-                        window, rows.window(scope, "accountId", account, window), row -> row.id, this::view));
+                found.stream().map(this::condition).toList());
+        return paging.page(window, found, row -> row.id, row -> view(row, warned));
     }
 
     @POST
@@ -171,10 +178,12 @@ public class RuleResource {
     @Consumes("application/json")
     public Response create(@PathParam("account") String account, byte[] body) {
         AlertRuleCreate form = bodies.read(body, AlertRuleCreate.class);
+        Function<Condition, List<String>> warned = warnings.about(
+                access.require(account, Permission.STREAMS_WRITE).orgId(), account, List.of(RuleForms.condition(form)));
         return idempotency.once(
                 body,
                 () -> change(account, (scope, _) -> {
-                    if (rows.count("orgId", scope.orgId()) >= limits.rules()) {
+                    if (rows.countLiving(scope.orgId()) >= limits.rules()) {
                         throw ProblemException.of(
                                 ErrorCode.STATE_CONFLICT,
                                 "An organisation has at most " + limits.rules() + " alert rules. Delete one first.");
@@ -189,7 +198,7 @@ public class RuleResource {
                     rows.persistAndFlush(row);
                     locator.add(row.id, row.orgId, account);
                     record(scope, "created", row);
-                    return idempotency.settle(Idempotency.Answer.created(PATH, view(row)));
+                    return idempotency.settle(Idempotency.Answer.created(PATH, view(row, warned)));
                 }));
     }
 
@@ -197,8 +206,7 @@ public class RuleResource {
     @Requires(Permission.STREAMS_READ)
     @Path("/alert-rules/{rule}")
     public Response get(@PathParam("rule") String id) {
-        return Etags.answer(
-                access.require(accountOf(id), Permission.STREAMS_READ, (scope, _) -> view(rows.get(scope, id))));
+        return answer(access.require(accountOf(id), Permission.STREAMS_READ, (scope, _) -> rows.get(scope, id)));
     }
 
     @PATCH
@@ -207,7 +215,7 @@ public class RuleResource {
     @Consumes({"application/merge-patch+json", "application/json"})
     public Response update(@PathParam("rule") String id, @HeaderParam("If-Match") String ifMatch, byte[] body) {
         ObjectNode patch = bodies.object(body);
-        return Etags.answer(change(accountOf(id), (scope, owner) -> {
+        return answer(change(accountOf(id), (scope, owner) -> {
             RuleEntity row = rows.get(scope, id);
             Etags.check(ifMatch, Etags.ofVersion(row.version));
             ObjectNode before = fields(row);
@@ -222,7 +230,7 @@ public class RuleResource {
                 alerting.ruleChanged(owner, row, !row.enabled);
                 record(scope, "updated", row);
             }
-            return view(row);
+            return row;
         }));
     }
 
@@ -259,7 +267,7 @@ public class RuleResource {
                 .distinct()
                 .toList();
         RuleForms.refuseIf(!known.containsAll(wanted), "channel_ids", "the organisation has no such channel");
-        row.condition = json.write(RuleForms.condition(form));
+        row.condition = RuleForms.condition(form).stored(json);
         row.name = form.name();
         row.enabled = !Boolean.FALSE.equals(form.enabled());
         row.channelIds = wanted;
@@ -267,16 +275,24 @@ public class RuleResource {
 
     /** The fields that a request can set. */
     private ObjectNode fields(RuleEntity row) {
-        return json.read(json.write(view(row)), ObjectNode.class)
-                .without(List.of("id", "account_id", "created_at", "updated_at", "etag"));
+        return json.read(json.write(view(row, _ -> List.of())), ObjectNode.class)
+                .without(List.of("id", "account_id", "warnings", "created_at", "updated_at", "etag"));
     }
 
     private void record(Scope scope, String verb, RuleEntity row) {
         audit.success(scope, "alert_rule." + verb, PATH + row.id, Map.of("name", row.name, "rule", fields(row)));
     }
 
-    private AlertRule view(RuleEntity row) {
-        Condition condition = json.read(row.condition, Condition.class);
+    private Response answer(RuleEntity row) {
+        return Etags.answer(view(row, warnings.about(row.orgId, row.accountId, List.of(condition(row)))));
+    }
+
+    private Condition condition(RuleEntity row) {
+        return Condition.read(row.condition, json);
+    }
+
+    private AlertRule view(RuleEntity row, Function<Condition, List<String>> warned) {
+        Condition condition = condition(row);
         return new AlertRule(
                 row.id,
                 row.accountId,
@@ -291,6 +307,7 @@ public class RuleResource {
                 condition.thresholdPercent(),
                 condition.duration(),
                 row.channelIds,
+                warned.apply(condition),
                 row.createdAt,
                 row.updatedAt,
                 Etags.ofVersion(row.version));

@@ -1,14 +1,17 @@
 package io.penstock.controlplane.alert;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.advisor.StoredJson;
 import io.penstock.controlplane.mail.Mails;
 import io.penstock.controlplane.webhook.WebhookSignature;
 import io.penstock.controlplane.webhook.WebhookUrl;
 import io.penstock.controlplane.webhook.Webhooks;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
@@ -36,9 +39,12 @@ class Sender {
 
     Outcome send(ChannelEntity channel, DeliveryEntity delivery) {
         try {
-            return switch (channel.type) {
+            return switch (channel.type()) {
                 case EMAIL -> mail(channel, delivery);
-                case WEBHOOK -> post(channel, delivery);
+                case WEBHOOK -> withSecret(channel, key -> signed(channel, delivery, key));
+                case SLACK -> withSecret(channel, url -> slack(delivery, new String(url, StandardCharsets.UTF_8)));
+                case PAGERDUTY ->
+                    withSecret(channel, key -> pagerDuty(channel, delivery, new String(key, StandardCharsets.UTF_8)));
             };
         } catch (RuntimeException failed) {
             LOG.warnf("delivery %s was not sent: %s", delivery.id, failed.toString());
@@ -64,14 +70,40 @@ class Sender {
         return new Outcome(null, null);
     }
 
-    private Outcome post(ChannelEntity channel, DeliveryEntity delivery) {
-        Optional<byte[]> key = secrets.key(channel);
-        if (key.isEmpty()) {
-            return new Outcome(null, "the signing secret can no longer be read; replace it");
+    private Outcome withSecret(ChannelEntity channel, Function<byte[], Outcome> send) {
+        return secrets.key(channel)
+                .map(send)
+                .orElseGet(() -> new Outcome(null, "the channel's secret can no longer be read; replace it"));
+    }
+
+    private Outcome signed(ChannelEntity channel, DeliveryEntity delivery, byte[] key) {
+        Map<String, String> signature = WebhookSignature.headers(key, delivery.id, clock.instant(), delivery.notice);
+        return post(channel.target, signature, delivery.notice);
+    }
+
+    private Outcome slack(DeliveryEntity delivery, String url) {
+        return post(url, NoticeFormats.slack(json.read(delivery.notice, Notice.class)));
+    }
+
+    /** A test is resolved at once, so that it leaves no incident open. */
+    private Outcome pagerDuty(ChannelEntity channel, DeliveryEntity delivery, String routingKey) {
+        Notice notice = json.read(delivery.notice, Notice.class);
+        String dedupKey = Objects.requireNonNullElse(delivery.alertId, delivery.id);
+        if (!Notice.RESOLVED.equals(notice.type())) {
+            Outcome triggered = post(channel.target, NoticeFormats.pagerDutyTrigger(notice, routingKey, dedupKey));
+            if (Notice.FIRING.equals(notice.type()) || triggered.error() != null) {
+                return triggered;
+            }
         }
-        Map<String, String> signature =
-                WebhookSignature.headers(key.get(), delivery.id, clock.instant(), delivery.notice);
-        return switch (webhooks.post(WebhookUrl.parse(channel.target), signature, delivery.notice)) {
+        return post(channel.target, NoticeFormats.pagerDutyResolve(routingKey, dedupKey));
+    }
+
+    private Outcome post(String url, JsonNode body) {
+        return post(url, Map.of(), body.toString());
+    }
+
+    private Outcome post(String url, Map<String, String> headers, String body) {
+        return switch (webhooks.post(WebhookUrl.parse(url), headers, body)) {
             case Webhooks.Result.Unanswered(String reason) -> new Outcome(null, reason);
             case Webhooks.Result.Answered(int status, String _) ->
                 new Outcome(

@@ -23,11 +23,13 @@ public class EdgeSiteStates {
     }
 
     /**
+     * @param known false when no link is seen but a node did not answer
+     * @param lastDisconnectedAt null when no link has ended
      * @param reconnects those of the last 24 hours, oldest first
      * @param lastDisconnectReason null when no link has ended
      */
     public record State(
-            String id, String name, boolean connected, List<Instant> reconnects, String lastDisconnectReason) {}
+            String id, String name, boolean connected, boolean known, Instant lastDisconnectedAt, List<Instant> reconnects, String lastDisconnectReason) {}
 
     /** Runs in its caller's transaction. */
     public boolean any(String accountId) {
@@ -46,6 +48,8 @@ public class EdgeSiteStates {
                 site.id,
                 site.name,
                 !seen.open().isEmpty(),
+                !seen.open().isEmpty() || seen.missing().isEmpty(),
+                seen.history().lastEnded().map(LinkHistory.Link::ended).orElse(null),
                 seen.history().reconnects(clock.instant()),
                 seen.history().lastEnded().map(LinkHistory.Link::reason).orElse(null));
     }

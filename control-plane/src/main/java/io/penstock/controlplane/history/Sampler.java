@@ -26,7 +26,7 @@ public class Sampler {
     private final SampleStore store;
     private final SampleReader reader;
     private final Recorder recorder;
-
+    private final Event<FoundDeleted> foundDeleted;
     private final Event<Sampled> sampled;
     private final Clock clock;
 
@@ -37,6 +37,7 @@ public class Sampler {
             SampleStore store,
             SampleReader reader,
             Recorder recorder,
+            Event<FoundDeleted> foundDeleted,
             Event<Sampled> sampled,
             Clock clock) {
         this.tenancy = tenancy;
@@ -45,7 +46,7 @@ public class Sampler {
         this.store = store;
         this.reader = reader;
         this.recorder = recorder;
-
+        this.foundDeleted = foundDeleted;
         this.sampled = sampled;
         this.clock = clock;
     }
@@ -98,6 +99,9 @@ public class Sampler {
     private Before before(SampleQueue.Task task) {
         return tenancy.runAs(task.orgId(), scope -> {
             AccountEntity account = accounts.findById(task.accountId());
+            if (account != null && account.deletedAt != null) {
+                foundDeleted.fire(new FoundDeleted(scope, account));
+            }
             return new Before(account == null || account.deletedAt != null, store.find(task.accountId()));
         });
     }

@@ -22,6 +22,7 @@ import static io.penstock.controlplane.testing.SampleOf.unlisted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.penstock.controlplane.edge.EdgeSiteStates;
 import io.penstock.controlplane.sample.ConsumerSample;
 import io.penstock.controlplane.sample.Sample;
 import io.penstock.controlplane.sample.StreamSample;
@@ -42,7 +43,8 @@ class ReviewTest {
     private boolean production = true;
     private List<Facts.Credential> credentials = List.of();
     private Optional<Set<String>> connected = Optional.of(Set.of());
-    private Optional<List<Facts.Site>> sites = Optional.of(List.of());
+    private Optional<List<EdgeSiteStates.State>> sites = Optional.of(List.of());
+    private DeadLetterCounts.Counted deadLetters = new DeadLetterCounts.Counted(Set.of(), List.of(), true);
 
     @Test
     void findsNothingOnAHealthyAccount() {
@@ -137,7 +139,7 @@ class ReviewTest {
     void asksForAMaxDeliverAndThenForDeadLetters() {
         assertThat(check(withConsumer(0, "config:{max_deliver:-1,metadata:null}", "")))
                 .containsExactly(NO_MAX_DELIVER);
-        assertThat(fix()).isEqualTo("{\"subject\":\"dead.S.C\",\"max_deliver\":5}");
+        assertThat(fix()).isEqualTo("{\"max_deliver\":5}");
         assertThat(check(withConsumer(1, "config:{max_deliver:9,metadata:null}", "")))
                 .containsExactly(NO_DEAD_LETTERS);
         assertThat(fix()).contains("\"max_deliver\":9");
@@ -280,10 +282,102 @@ class ReviewTest {
         assertThat(check(account(DAY))).containsExactly(EDGE_SITE_FLAPPING);
     }
 
-    private static Optional<List<Facts.Site>> site(long... seconds) {
-        return Optional.of(List.of(new Facts.Site(
+    @Test
+    void aSiteIsWatchedUntilItsOutageIsFound() {
+        sites = link(false, true, null);
+        assertThat(check(account(0))).as("never connected").isEmpty();
+        assertThat(isWatched(account(0))).isFalse();
+        sites = link(false, true, START);
+        assertThat(check(account(119))).isEmpty();
+        assertThat(isWatched(account(119))).isTrue();
+        assertThat(check(account(120))).containsExactly(FindingKind.EDGE_SITE_DISCONNECTED);
+        assertThat(isWatched(account(120))).isFalse();
+        sites = link(false, false, null);
+        assertThat(check(account(180))).containsExactly(FindingKind.EDGE_SITE_DISCONNECTED);
+        sites = link(true, true, START);
+        assertThat(check(account(240))).isEmpty();
+        assertThat(isWatched(account(240))).isTrue();
+    }
+
+    @Test
+    void aStalledOriginIsFoundUntilItCopiesAgain() {
+        assertThat(check(source("stalled", 119))).isEmpty();
+        assertThat(isWatched(source("stalled", 119))).isTrue();
+        assertThat(check(source("stalled", 120))).containsExactly(FindingKind.ORIGIN_STALLED);
+        assertThat(finding().summary()).contains("TILL (origin unreachable)");
+        assertThat(check(source("connecting", 1))).containsExactly(FindingKind.ORIGIN_STALLED);
+        assertThat(check(source("catching_up", 500))).isEmpty();
+        String mirror = "mirror:{state:'stalled',lag_time:900000000000}";
+        assertThat(check(account(0, stream("", mirror)))).containsExactly(FindingKind.ORIGIN_STALLED);
+        assertThat(check(account(0, stream("config:{sealed:true}", mirror)))).isEmpty();
+    }
+
+    @Test
+    void deadLettersBelongToTheirOnlyConsumerOrElseToTheirStream() {
+        deadLetters = new DeadLetterCounts.Counted(
+                Set.of("D"), List.of(new DeadLetterCounts.Pile("D", "dead.S.C", 2)), true);
+        assertThat(check(account(0, stream("", "", consumer("", ""), consumer("name:'B'", ""))))).hasSize(1);
+        assertThat(finding().target()).isEqualTo(Target.ofStream("D"));
+        assertThat(check(withConsumer(1, "", ""))).containsExactly(FindingKind.DEAD_LETTERS_WAITING);
+        assertThat(finding().target()).isEqualTo(Target.ofConsumer("S", "C"));
+        deadLetters = new DeadLetterCounts.Counted(Set.of("D"), List.of(), false);
+        assertThat(check(withConsumer(2, "", ""))).hasSize(1);
+        deadLetters = new DeadLetterCounts.Counted(Set.of("D"), List.of(), true);
+        assertThat(check(withConsumer(3, "", ""))).isEmpty();
+        check(withConsumer(4, "", "dead_letters:{waiting:1,error:'no stream takes it'}"));
+        assertThat(finding().severity()).isEqualTo(Finding.Severity.CRITICAL);
+    }
+
+    @Test
+    void aByteLimitCanSpareUnreadMessagesAndAlwaysSparesDeadLetters() {
+        check(account(0, stream("config:{max_bytes:-1}", "", consumer("", ""))));
+        assertThat(finding().fixes().getLast().body().path("discard").asText()).isEqualTo("new");
+        deadLetters = new DeadLetterCounts.Counted(Set.of("S"), List.of(), true);
+        check(account(1, stream("config:{max_bytes:-1}", "")));
+        assertThat(fix()).contains("\"discard\":\"new\"");
+    }
+
+    @Test
+    void theCopyOnDiskHoldsAllThatItsOriginCan() {
+        check(account(0, stream("config:{storage:'memory',max_bytes:-1}", "")));
+        assertThat(fix()).contains("\"max_bytes\":-1,");
+        check(account(1, stream("config:{storage:'memory',max_bytes:100000000}", "")));
+        assertThat(fix()).contains("\"max_bytes\":200000000,");
+    }
+
+    @Test
+    void aLimitKeepsItsKindOfUnit() {
+        assertThat(LongStream.of(10L << 30, 50_000_000, 0).mapToObj(Figures::bytes))
+                .containsExactly("10 GiB", "50 MB", "0 B");
+    }
+
+    @Test
+    void offersNoPauseInWhichMessagesWouldExpire() {
+        ConsumerSample failing = consumer("", "redeliveries:100,naks:100");
+        check(withConsumer(0, "", ""));
+        check(account(1, stream("config:{max_age:901000000000}", "", failing)));
+        assertThat(finding().fixes()).extracting(Fix::id).containsExactly("pause");
+        check(account(2, stream("config:{max_age:900000000000}", "", failing)));
+        assertThat(finding().fixes()).isEmpty();
+    }
+
+    private static Sample source(String state, long behindSeconds) {
+        return account(0, stream("",
+                "sources:[{name:'TILL',state:'%s',stall_reason:'origin_unreachable',lag_time:%d000000000}]"
+                        .formatted(state, behindSeconds)));
+    }
+
+    private static Optional<List<EdgeSiteStates.State>> link(boolean up, boolean known, Instant ended) {
+        return Optional.of(List.of(new EdgeSiteStates.State("edge", "shop", up, known, ended, List.of(), "Closed")));
+    }
+
+    private static Optional<List<EdgeSiteStates.State>> site(long... seconds) {
+        return Optional.of(List.of(new EdgeSiteStates.State(
                 "edge",
                 "shop",
+                true,
+                true,
+                null,
                 LongStream.of(seconds).mapToObj(START::plusSeconds).toList(),
                 null)));
     }
@@ -299,9 +393,16 @@ class ReviewTest {
     }
 
     private List<FindingKind> check(Sample sample) {
-        review = review.next(
-                new Facts(new SampleIndex(sample), production, 3, credentials, connected, sites), Thresholds.DEFAULTS);
+        review = review.next(facts(sample), Thresholds.DEFAULTS);
         return review.entries().stream().map(entry -> entry.finding().kind()).toList();
+    }
+
+    private Facts facts(Sample sample) {
+        return new Facts(new SampleIndex(sample), production, 3, credentials, connected, sites, deadLetters);
+    }
+
+    private boolean isWatched(Sample sample) {
+        return new IncidentRules(facts(sample), Thresholds.DEFAULTS).needsWatching();
     }
 
     private Finding finding() {

@@ -6,6 +6,7 @@ import static io.penstock.controlplane.testing.SampleOf.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.advisor.FindingKind;
 import io.penstock.controlplane.advisor.SampleIndex;
 import io.penstock.controlplane.advisor.Target;
 import io.penstock.controlplane.sample.Sample;
@@ -71,6 +72,24 @@ class ConditionTest {
                         CONSUMER,
                         sample))
                 .isEqualTo(new Condition.State.Ended(AlertEntity.Resolution.RULE_CHANGED));
+    }
+
+    @Test
+    void warnsOfARuleThatCannotFireButNotOnMissingData() {
+        Sample sample = account(0, stream("", "", consumer("", "")));
+        Condition lag = new Condition(List.of(), Metric.CONSUMER_LAG, "S", "c", false, 1L, null, "0s");
+        assertThat(warning(lag, sample)).endsWith("there is no consumer c. Did you mean C?");
+        assertThat(warning(lag, SampleOf.unlisted(0))).isEmpty();
+        assertThat(warning(new Condition(List.of(), Metric.STREAM_BYTES, null, null, false, 999_999L, null, "0s"), sample))
+                .isEmpty();
+        assertThat(warning(new Condition(List.of(), Metric.STREAM_BYTES, null, null, false, 1_000_000L, null, "0s"), sample))
+                .endsWith("the limit of 1 MB.");
+        assertThat(warning(new Condition(List.of(FindingKind.CREDENTIAL_UNUSED), null, "S", null, false, null, null, "0s"), sample))
+                .endsWith("is about a stream.");
+    }
+
+    private static String warning(Condition condition, Sample sample) {
+        return RuleWarnings.of(condition, new SampleIndex(sample)).orElse("");
     }
 
     private static Condition above(Metric metric) {
