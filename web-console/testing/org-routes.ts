@@ -35,6 +35,8 @@ export class OrgRoutes {
   org(call: Call): Answer | undefined {
     const [, , , part, id] = call.parts;
     switch (part) {
+      case undefined:
+        return call.method === 'GET' ? [200, { id: call.parts[2], name: 'Freight', state: 'active' }] : undefined;
       case 'members':
         return id ? this.member(call, id) : page(this.access.members);
       case 'invitations':

@@ -88,11 +88,11 @@ export function AccountSwitcher() {
           {groups.length === 0 ? <p className="menu-label small ink2">No account matches {query}.</p> : null}
         </div>
         {here.me.organizations
-          .filter((org) => org.needs)
+          .filter((org) => org.needs || tree.data?.every((entry) => entry.org.id !== org.id))
           .map((org) => (
             <Link key={org.id} to="/orgs/$org/projects" params={{ org: org.id }} className="menu-item">
               <span className="cut">{org.name}</span>
-              <span className="to-end tiny ink3">needs {org.needs === 'sso' ? 'single sign-on' : 'a second factor'}</span>
+              <span className="to-end tiny ink3">{org.needs ? `needs ${org.needs === 'sso' ? 'single sign-on' : 'a second factor'}` : 'no accounts'}</span>
             </Link>
           ))}
         <Link to="/orgs/$org/projects" params={{ org: here.org.id }} className="menu-item" onClick={() => setOpened(false)}>

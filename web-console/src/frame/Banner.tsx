@@ -1,5 +1,6 @@
 import { useLocation } from '@tanstack/react-router';
 import { useLimits } from '../api/billing';
+import { useOrganization } from '../api/organization';
 import { useAccount } from '../api/queries';
 import type { Project } from '../api/types';
 import { type Banner, standingBanner, throttleBanner } from '../lib/billing/standing';
@@ -35,6 +36,18 @@ function StandingNote({ org, banner: { tone, title, text, remedy } }: { org: str
 
 export function OrgBanner({ org }: { org: string }) {
   const banner = useStandingBanner(org);
+  const limits = useLimits(org).data;
+  if (useOrganization(org).data?.state === 'closed') {
+    const overdue = limits?.standing.state === 'past_due' || limits?.standing.reason === 'payment_overdue';
+    const closed: Banner = {
+      tone: overdue ? 'fault' : 'watch',
+      stopsAll: true,
+      title: 'This organisation is closed.',
+      text: overdue ? 'An invoice is still unpaid.' : 'Its accounts are deleted.',
+      remedy: limits?.plan ? { page: 'invoices', act: 'Open invoices' } : null,
+    };
+    return <StandingNote org={org} banner={closed} />;
+  }
   return banner ? <StandingNote org={org} banner={banner} /> : null;
 }
 

@@ -1,5 +1,5 @@
 import { useQuery } from '../api/use-query';
-import { Navigate, useSearch } from '@tanstack/react-router';
+import { Link, Navigate, useSearch } from '@tanstack/react-router';
 import { ApiError, asApiError } from '../api/error';
 import { meQuery, treeQuery, useOnboarding } from '../api/queries';
 import type { Bootstrap, Me } from '../api/types';
@@ -85,6 +85,11 @@ function ChooseAccount({ own, me }: { own: string | null; me: Me }) {
     <div className="stack">
       <h1 className="h2">{member ? 'There is no account that you can open' : 'You are in no organisation'}</h1>
       <p className="ink2">{member ? 'An owner can make one or give you a role in one.' : 'Ask a colleague for an invitation.'} Or start an organisation of your own.</p>
+      {me.organizations.map((entry) => (
+        <Link key={entry.id} to="/orgs/$org/projects" params={{ org: entry.id }}>
+          Open {entry.name}
+        </Link>
+      ))}
       <NewOrganisationForm />
     </div>
   );

@@ -10,7 +10,9 @@ export const RemedyProvider = RemedyContext.Provider;
 /** The server's words for a refusal, with a link to the page that mends it if the plan or an unpaid bill caused it. */
 export function Refusal({ error }: { error: ApiError }) {
   const context = useContext(RemedyContext);
-  const link = (to: `/orgs/$org/${'limits' | 'billing/invoices'}`, text: string) =>
+  const overLimit =
+    error.code === 'plan_limit_exceeded' || (error.code === 'broker_rejected' && Boolean(error.problem?.params?.limit));
+  const link = (to: `/orgs/$org/${'limits' | 'billing/plan' | 'billing/invoices'}`, text: string) =>
     context && (
       <>
         {' '}
@@ -22,7 +24,8 @@ export function Refusal({ error }: { error: ApiError }) {
   return (
     <span className="wrap-words">
       {error.message}
-      {error.code === 'plan_limit_exceeded' ? link('/orgs/$org/limits', 'See the limits') : null}
+      {overLimit ? link('/orgs/$org/limits', 'See the limits') : null}
+      {overLimit && context?.mayBill ? <> or{link('/orgs/$org/billing/plan', 'compare plans')}</> : null}
       {error.code === 'payment_required' && context?.mayBill
         ? link('/orgs/$org/billing/invoices', 'See the invoices')
         : null}

@@ -1,5 +1,5 @@
 import type { Ceiling, Excess, LimitName, OrgLimit } from '../../api/billing-types';
-import { bytes, count, exactBytes } from '../format';
+import { bytesLike, count, exactBytes } from '../format';
 import type { LimitField } from '../limits-model';
 
 /** The limits of a plan, in the order of the pages. `field` is the account's limit that each one bounds. */
@@ -14,7 +14,7 @@ export const PLAN_LIMITS: readonly { name: LimitName; label: string; field?: Lim
   { name: 'members', label: 'Members' },
   { name: 'subscriptions', label: 'Subscriptions', field: 'subscriptions' },
   { name: 'payload_bytes', label: 'Largest message', field: 'payload_bytes' },
-  { name: 'max_ack_pending', label: 'Out for ack, a consumer', field: 'js.max_ack_pending' },
+  { name: 'max_ack_pending', label: 'Unacknowledged per consumer', field: 'js.max_ack_pending' },
   { name: 'exports', label: 'Exports', field: 'exports' },
   { name: 'imports', label: 'Imports', field: 'imports' },
   { name: 'leaf_nodes', label: 'Leaf nodes' },
@@ -32,10 +32,6 @@ export function isSize(name: string): boolean {
   return name.includes('bytes');
 }
 
-const BINARY = ['TiB', 'GiB', 'MiB', 'KiB'].map((unit, i) => [unit, 1024 ** (4 - i)] as const);
-
-const isBinary = (size: number) => size > 0 && size % 1024 === 0 && size % 1e6 !== 0;
-
 /**
  * A limit or a share of it. Plans state sizes in GiB and people often in GB; `like` is the value whose kind of unit is
  * used, so that the figures of one sum add up. Sizes are rounded down.
@@ -43,9 +39,7 @@ const isBinary = (size: number) => size > 0 && size % 1024 === 0 && size % 1e6 !
 export function limitText(name: string, amount: number, like = amount): string {
   if (amount < 0) return 'no limit';
   if (!isSize(name)) return count(amount);
-  const [unit, size] = BINARY.find(([, size]) => amount >= size) ?? [];
-  if (!size || !isBinary(like < 0 ? amount : like)) return bytes(amount);
-  return `${(Math.floor((amount / size) * 100) / 100).toLocaleString('en-GB')} ${unit}`;
+  return bytesLike(amount, like < 0 ? amount : like);
 }
 
 export function exactLimitText(name: string, amount: number): string {
@@ -84,7 +78,7 @@ export function poolHelp(limits: readonly OrgLimit[], field: LimitField, own: nu
 }
 
 export function excessText({ limit, allowed, used }: Excess): string {
-  const now = used < 0 ? 'an account has no limit' : `${limitText(limit, used, allowed)} handed out`;
+  const now = used < 0 ? 'an account has no limit' : `${limitText(limit, used, allowed)} in use`;
   return `${limitLabel(limit)}: ${now}, the plan allows ${limitText(limit, allowed)}.`;
 }
 

@@ -3,11 +3,13 @@ import { useBillingProfile, usePaymentMethod, usePreview } from '../../api/billi
 import type { Plan, Subscription, SubscriptionPreview } from '../../api/billing-types';
 import { api, body } from '../../api/client';
 import { dayText } from '../../lib/billing/calendar';
-import { excessText } from '../../lib/billing/limits';
+import { excessText, isSize } from '../../lib/billing/limits';
 import { money } from '../../lib/money';
 import { FormDialog } from '../../ui/FormDialog';
 import { Note } from '../../ui/states';
+import { AccountLimitChanges } from './AccountLimitChanges';
 import { BillingRead, SumRow } from './parts';
+import { PlanNotices } from './PlanNotices';
 import { useChange } from './use-change';
 import { useOrg } from './use-org';
 
@@ -53,10 +55,13 @@ function Obstacles({ org, plan, preview }: { org: string; plan: Plan; preview: S
           <li key={text}>{text}</li>
         ))}
       </ul>
+      {preview.excess.some(({ limit }) => isSize(limit)) ? (
+        <p>A stream with a size limit counts with that size, for every replica. Shrink or delete streams.</p>
+      ) : null}
       <p className="line wrap">
         {preview.excess.length > 0 ? (
           <Link to="/orgs/$org/limits" params={{ org }}>
-            Lower the shares
+            See the limits
           </Link>
         ) : null}
         {incomplete ? (
@@ -110,7 +115,9 @@ export function PlanDialog({ subscription, plan, onClose }: Props) {
         {(read) => (
           <>
             <Obstacles org={org} plan={plan} preview={read} />
+            <PlanNotices preview={read} error={call.error} />
             <Charge org={org} preview={read} />
+            {read.feasible ? <AccountLimitChanges preview={read} /> : null}
           </>
         )}
       </BillingRead>

@@ -86,7 +86,7 @@ it("keeps the explorer's choices in the address and counts from billing's clock"
 it('does not send a downgrade that does not fit', async () => {
   const { user, state } = renderApp(`${B}/plan`, freightState());
   await user.click(await screen.findByText('Cancel subscription'));
-  await screen.findByText('Connections: 400 handed out, the plan allows 150.');
+  await screen.findByText('Connections: 400 in use, the plan allows 150.');
   expect(screen.queryByText(/storage_bytes/)).toBeNull();
   await user.click(screen.getByText('Schedule change'));
   expect(isBlocked('Schedule change')).toBe(true);

@@ -19,7 +19,7 @@ export function useChange(onDone?: () => void) {
         void refresh('billing');
         throw failure;
       }
-      await refresh('billing', 'limits');
+      await refresh('billing', 'limits', 'account');
       if (note) noteDone(note);
       onDone?.();
     }, content);

@@ -1,6 +1,7 @@
 import { IconPlus } from '@tabler/icons-react';
 import { Link, useParams } from '@tanstack/react-router';
 import { useState } from 'react';
+import { useOrganization } from '../../api/organization';
 import { useTree } from '../../api/queries';
 import { usePrincipal, useProjects } from '../../api/resources';
 import type { Account, Project } from '../../api/types';
@@ -14,6 +15,7 @@ import { PageHead, Section } from '../../ui/Page';
 import { ShortKey } from '../../ui/ShortKey';
 import { CopyTerraform } from '../../ui/Terraform';
 import { AccountDialog } from './AccountDialog';
+import { CloseOrganisation } from './CloseOrganisation';
 import { ProjectDialog } from './ProjectDialog';
 
 function Accounts({ project }: { project: Project }): React.ReactElement | null {
@@ -64,6 +66,8 @@ export function ProjectsPage(): React.ReactElement {
   const principal = usePrincipal().data;
   const [editing, setEditing] = useState<Project | 'new' | null>(null);
   const [adding, setAdding] = useState<Project | null>(null);
+  const closed = useOrganization(org).data?.state === 'closed';
+  if (closed) return <PageHead tab="Projects" title="Projects and accounts" facts="A closed organisation has none." />;
   return (
     <>
       <PageHead
@@ -115,6 +119,7 @@ export function ProjectsPage(): React.ReactElement {
           ))
         }
       </Listing>
+      <CloseOrganisation org={org} />
       {editing ? (
         <ProjectDialog org={org} project={editing === 'new' ? null : editing} onClose={() => setEditing(null)} />
       ) : null}

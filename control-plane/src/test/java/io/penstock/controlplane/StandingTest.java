@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class StandingTest extends PlanTest {
     /** With every read and all of billing, this is what a suspended organisation may do. */
     private static final Pattern WHILE_SUSPENDED = Pattern.compile(
-            "(?!deleteRevocation)(delete|revoke|remove|purge).*" + "|createRevocation|declineOffer|dismissOnboarding"
+            "(?!deleteRevocation)(delete|revoke|remove|purge).*" + "|closeOrganization|createRevocation|declineOffer|dismissOnboarding"
                     + "|cancelSchedule|cancelRedrive|discardDeadLetters|declineStreamOffer"
                     + "|check(Advisor|ScopeTemplate)|(dismiss|restore)Finding|kickConnection|stopCollectingEdgeStream"
                     + "|put(Sso|SignInPolicy)|(start|confirm|verify)SecondFactor");
@@ -41,7 +41,7 @@ class StandingTest extends PlanTest {
             "(update|rotate).*|(pause|resume|reset|unpin)Consumer|deleteRevocation|redriveDeadLetters|promoteMirror");
 
     private static final Set<String> OF_NO_ORGANISATION =
-            Set.of("logout", "deleteMe", "createOrganization", "acceptInvitation", "previewInvitation");
+            Set.of("logout", "deleteMe", "changeName", "changePassword", "changeEmail", "confirmEmail", "createOrganization", "acceptInvitation", "previewInvitation");
 
     private final TestingAccountService accountService = bean(TestingAccountService.class);
 

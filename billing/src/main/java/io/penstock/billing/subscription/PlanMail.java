@@ -25,7 +25,8 @@ class PlanMail {
                 customer,
                 "plan-changed-" + row.revision,
                 "Your plan is now " + plan.name(),
-                customer.name + " has changed to the " + plan.name() + " plan, as scheduled. Nothing was deleted.");
+                customer.name + " has changed to the " + plan.name() + " plan, as scheduled. Nothing was deleted."
+                        + " Account limits above the plan's are lowered to fit it.");
     }
 
     /** At most one a week. */

@@ -164,7 +164,7 @@ public class PlanSchedule {
     }
 
     List<Excess> excess(Customer customer, SubscriptionRow row, PlanVersion target) {
-        return Excess.of(subscriptions.plan(row), target, entitled.overrides(customer.orgId), customer.used);
+        return Excess.of(subscriptions.plan(row), target, entitled.overrides(customer.orgId), Excess.needed(customer.used, row.inUse));
     }
 
     /** When a downgrade to this plan, asked for now, takes effect. */

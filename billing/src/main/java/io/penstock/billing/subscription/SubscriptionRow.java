@@ -4,7 +4,10 @@ import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import java.time.Instant;
+import java.util.Map;
 import org.hibernate.annotations.DynamicUpdate;
+import org.hibernate.annotations.JdbcTypeCode;
+import org.hibernate.type.SqlTypes;
 
 /** An organisation's present plan and what is to happen to it. Change it under the organisation's lock. */
 @Entity
@@ -48,6 +51,10 @@ class SubscriptionRow {
 
     /** The cut-off with which usage was last rated; null if it never was. */
     Instant usageCutOff;
+
+    /** What is really in use of each limit, as last measured for a change of plan; null if it never was. */
+    @JdbcTypeCode(SqlTypes.JSON)
+    Map<String, Long> inUse;
 
     void unschedule() {
         scheduledPlan = null;

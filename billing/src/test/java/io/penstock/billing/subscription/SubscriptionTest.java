@@ -222,6 +222,24 @@ class SubscriptionTest extends InvoicingTest {
     }
 
     @Test
+    void onlyWhatIsInUseHoldsUpACancellation() {
+        Org org = customer("pro", "US");
+        String path = "/orgs/" + org.id() + "/subscription";
+        use(org, 2, Map.of("streams", 3_000L));
+        assertThat(api().get(path + "/target?plan=free").expect(200).at("/limits/streams").asLong()).isEqualTo(150);
+        api().put(path + "/in-use", "{\"in_use\":{\"streams\":151}}").expect(200);
+        assertThat(choose(org, "free").expect(409).at("/params/excess/0/used").asLong()).isEqualTo(151);
+
+        String fitting = "{\"in_use\":{\"streams\":150}}";
+        assertThat(api().put(path + "/in-use", fitting).expect(200).get("scheduled").asBoolean()).isFalse();
+        choose(org, "free").expect(200);
+        assertThat(api().put(path + "/in-use", fitting).expect(200).get("scheduled").asBoolean()).isTrue();
+        use(org, 3, Map.of("streams", 5_000L, "payload_bytes", 8L << 20));
+
+        assertThat(planAt(org, month.end())).isEqualTo("free 1");
+    }
+
+    @Test
     void overrideCountsWhileItLasts() {
         Org org = customer("developer", "US");
         use(org, 2, Map.of("accounts", 8L));

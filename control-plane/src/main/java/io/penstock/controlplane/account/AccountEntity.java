@@ -32,6 +32,10 @@ public class AccountEntity extends TenantEntity {
     /** JSON of {@link AccountLimits}. */
     public String limits;
 
+    /** See {@link ChosenLimits}. */
+    @Column(name = "chosen_limits")
+    public String chosenLimits = "";
+
     /** The account's own rates. */
     @Column(name = "rate_limits")
     public RateLimits rateLimits = RateLimits.NONE;

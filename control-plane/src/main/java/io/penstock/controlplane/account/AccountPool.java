@@ -24,6 +24,7 @@ public class AccountPool implements PooledAccounts {
     private final AccountViews views;
     private final SyncQueue queue;
     private final DueTasks due;
+    private final NodePayload nodes;
     private final ObjectMapper json;
     private final Clock clock;
 
@@ -33,6 +34,7 @@ public class AccountPool implements PooledAccounts {
             AccountViews views,
             SyncQueue queue,
             DueTasks due,
+            NodePayload nodes,
             ObjectMapper json,
             Clock clock) {
         this.pool = pool;
@@ -40,13 +42,19 @@ public class AccountPool implements PooledAccounts {
         this.views = views;
         this.queue = queue;
         this.due = due;
+        this.nodes = nodes;
         this.json = json;
         this.clock = clock;
+    }
+
+    public DefaultLimits defaults(Room room, String accountId) {
+        return new DefaultLimits(room, accountId, nodes.maxBytes());
     }
 
     /** Checks an account before its row is written, and gives it the restriction of its project. */
     void admit(Room room, AccountEntity row) {
         room.requireShare(row.id, Amounts.NONE, share(row));
+        nodes.require(views.limits(row).payloadBytes());
         room.requireFewDeleted();
         setRates(room, row, RateLimits.NONE, row.rateLimits);
         row.restriction = room.entitlement().restrictionOf(row.projectId);
@@ -68,6 +76,9 @@ public class AccountPool implements PooledAccounts {
         Amounts wanted = AccountShare.of(next);
         Amounts after = wanted.max(before.pooled());
         room.requireShare(row.id, before, after);
+        if (next.payloadBytes() != old.payloadBytes()) {
+            nodes.require(next.payloadBytes());
+        }
         if (row.held == null && !(pool.exists() && (after.exceeds(wanted) || AccountUse.lowersJetStream(old, next)))) {
             return;
         }
@@ -79,6 +90,11 @@ public class AccountPool implements PooledAccounts {
         Hold earlier = hold(row);
         boolean stillBlocked = earlier != null && earlier.blocking() && next.tiers() != null;
         putOnHold(scope, row, fits ? both : after, !fits || stillBlocked);
+    }
+
+    /** Holds the account's present share until the broker has its lower limits. */
+    public void holdShare(Scope scope, AccountEntity row) {
+        putOnHold(scope, row, share(row), row.held != null && hold(row).blocking());
     }
 
     /** Call before the row is marked as deleted. Imports could still fill the streams of a deleted account. */
@@ -118,7 +134,8 @@ public class AccountPool implements PooledAccounts {
         }
     }
 
-    private Amounts share(AccountEntity row) {
+    /** What the account takes of the pool, its hold included. */
+    public Amounts share(AccountEntity row) {
         return own(row).max(
                         row.held == null
                                 ? Amounts.NONE

@@ -9,12 +9,12 @@ import java.util.Objects;
 /** What an account takes of its organisation's pool. Pure. */
 public final class AccountShare {
     /** The key of flat limits, under which the broker counts every replica itself. */
-    private static final String FLAT = "";
+    static final String FLAT = "";
 
     private AccountShare() {}
 
     /** What the limits allow, with the bytes of a tier counted once for each replica. */
-    static Amounts of(AccountLimits limits) {
+    public static Amounts of(AccountLimits limits) {
         Amounts own = new Amounts(Map.of(
                 Limit.ACCOUNTS, 1L,
                 Limit.CONNECTIONS, Amounts.fromWire(limits.connections()),
@@ -66,7 +66,7 @@ public final class AccountShare {
         return tier.matches("R[1-9]") ? tier.charAt(1) - '0' : 1;
     }
 
-    private static Amounts inUse(String tier, AccountUse.Part part) {
+    static Amounts inUse(String tier, AccountUse.Part part) {
         return new Amounts(Map.of(
                 Limit.STORAGE_BYTES, Amounts.product(part.storageTaken(), replicas(tier)),
                 Limit.MEMORY_BYTES, Amounts.product(part.memoryTaken(), replicas(tier)),
@@ -74,7 +74,7 @@ public final class AccountShare {
                 Limit.CONSUMERS, part.consumers()));
     }
 
-    private static Map<String, Amounts> byTier(AccountLimits limits) {
+    static Map<String, Amounts> byTier(AccountLimits limits) {
         Map<String, AccountLimits.JetStream> tiers = limits.jetstream() != null
                 ? Map.of(FLAT, limits.jetstream())
                 : Objects.requireNonNullElse(limits.tiers(), Map.of());

@@ -43,6 +43,8 @@ public class AccountUse {
 
     /** Use by number of replicas (R1, R3 …) and open connections; `messages` of all streams. */
     public record Use(Map<String, Part> tiers, Optional<Long> connections, long messages) {
+        public static final Use NONE = new Use(Map.of(), Optional.empty(), 0);
+
         Part all() {
             return tiers.values().stream().reduce(Part.NONE, Part::plus);
         }

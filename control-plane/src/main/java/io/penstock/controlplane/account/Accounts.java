@@ -65,7 +65,7 @@ public class Accounts {
     public AccountEntity create(
             Scope scope, String projectId, String id, String name, BiConsumer<AccountEntity, DefaultLimits> settings) {
         Room room = pool.room(scope);
-        DefaultLimits defaults = new DefaultLimits(room, id);
+        DefaultLimits defaults = shares.defaults(room, id);
         Instant now = clock.instant();
         AccountEntity account = new AccountEntity();
         account.id = id;

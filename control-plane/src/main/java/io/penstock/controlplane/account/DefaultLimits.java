@@ -5,14 +5,14 @@ import io.penstock.controlplane.plan.Room;
 import java.util.Collection;
 
 /** The limits that an account gets where none are given: the usual ones, cut down to what the plan has left. Pure. */
-public record DefaultLimits(Room room, String accountId) {
+public record DefaultLimits(Room room, String accountId, long maxPayloadBytes) {
     public AccountLimits account() {
         AccountLimits usual = AccountLimits.initial();
         return new AccountLimits(
                 count(Limit.CONNECTIONS, usual.connections(), 1),
                 fit(Limit.LEAF_NODES, usual.leafNodes(), 1),
                 fit(Limit.SUBSCRIPTIONS, usual.subscriptions(), 1),
-                fit(Limit.PAYLOAD_BYTES, usual.payloadBytes(), 1),
+                Math.min(maxPayloadBytes, fit(Limit.PAYLOAD_BYTES, usual.payloadBytes(), 1)),
                 fit(Limit.IMPORTS, usual.imports(), 1),
                 fit(Limit.EXPORTS, usual.exports(), 1),
                 usual.wildcardExports(),

@@ -11,6 +11,7 @@ import io.penstock.controlplane.account.AccountRepository;
 import io.penstock.controlplane.account.AccountUse;
 import io.penstock.controlplane.account.AccountViews;
 import io.penstock.controlplane.account.Accounts;
+import io.penstock.controlplane.account.ChosenLimits;
 import io.penstock.controlplane.account.DefaultLimits;
 import io.penstock.controlplane.account.RateLimitsPatch;
 import io.penstock.controlplane.account.SubjectMapping;
@@ -119,6 +120,7 @@ public class AccountChanges {
         regionChanges.applyToNew(row, form);
         if (form.limits() != null) {
             row.limits = factory.write(form.limits().onto(fitted.account(), fitted));
+            ChosenLimits.created(row, json.valueToTree(form.limits()));
         }
         row.rateLimits = RateLimitsPatch.apply(form.rateLimits(), RateLimits.NONE);
         if (form.defaultPermissions() != null) {
@@ -146,7 +148,9 @@ public class AccountChanges {
         change.protection(patch.deletionProtection());
         change.regions(regionChanges.patched(regionChanges.current(row), raw, patch));
         if (patch.limits() != null) {
-            change.limits(scope, room, patch.limits().onto(change.before.limits(), new DefaultLimits(room, id)), use);
+            AccountLimits next = patch.limits().onto(change.before.limits(), shares.defaults(room, id));
+            change.limits(scope, room, next, use);
+            ChosenLimits.patched(row, raw.path("limits"), change.before.limits(), next);
         }
         change.rates(room, RateLimitsPatch.apply(patch.rateLimits(), row.rateLimits));
         if (raw.has("default_permissions")) {
@@ -161,8 +165,8 @@ public class AccountChanges {
                 touch(scope, row);
             }
             audit.success(scope, "account.updated", "/v1/accounts/" + id, Audit.named(row.name, change.made));
-            accounts.flush();
         }
+        accounts.flush();
         Outcome<AccountResource.Account> outcome =
                 Outcome.changed(change.before, AccountResource.Account.of(row, views));
         return change.made.containsKey("default_permissions") ? defaults.reach(id, outcome) : outcome;

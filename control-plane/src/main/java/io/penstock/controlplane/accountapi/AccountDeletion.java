@@ -113,6 +113,7 @@ public class AccountDeletion {
 
     Result restore(Scope scope, String id) {
         Room room = pool.room(scope);
+        pool.requireOpen(scope.orgId());
         AccountEntity row = accounts.any(scope, id);
         scope.require(Permission.ACCOUNTS_WRITE);
         if (!"deleted".equals(row.state)) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.account.AccountEntity;
 import io.penstock.controlplane.account.AccountLimits;
+import io.penstock.controlplane.account.AccountPool;
 import io.penstock.controlplane.account.AccountRepository;
 import io.penstock.controlplane.account.AccountUse;
 import io.penstock.controlplane.account.AccountViews;
@@ -113,6 +114,9 @@ public class AccountResource {
 
     @Inject
     Pool pool;
+
+    @Inject
+    AccountPool shares;
 
     @Inject
     Holds holds;
@@ -286,6 +290,7 @@ public class AccountResource {
 
     private Account make(Scope scope, String project, AccountCreate form) {
         pool.lock(scope.orgId());
+        pool.requireOpen(scope.orgId());
         ProjectEntity parent = projects.get(scope, project);
         scope.require(Permission.ACCOUNTS_WRITE);
         AccountEntity row = factory.create(
@@ -340,7 +345,7 @@ public class AccountResource {
 
     private DefaultLimits defaultsFor(String id) {
         holds.release(request.principal(), id);
-        return tenancy.onResource(request.principal(), id, scope -> new DefaultLimits(pool.room(scope), id));
+        return tenancy.onResource(request.principal(), id, scope -> shares.defaults(pool.room(scope), id));
     }
 
     private AccountUse.Use useFor(String id, AccountLimitsPatch patch, DefaultLimits defaults) {

@@ -76,7 +76,11 @@ public class Forwarding {
     }
 
     public JsonNode readJson(String path) {
-        return parsed(get(path, Map.of()));
+        return readJson(path, Map.of());
+    }
+
+    JsonNode readJson(String path, Map<String, String> query) {
+        return parsed(get(path, query));
     }
 
     /** A list of plans, which is never paged. */

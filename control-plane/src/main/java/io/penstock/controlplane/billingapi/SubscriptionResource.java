@@ -1,7 +1,11 @@
 package io.penstock.controlplane.billingapi;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.accountapi.PlanFitting;
 import io.penstock.controlplane.tenancy.Permission;
+import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Bodies;
+import io.penstock.controlplane.web.RequestInfo;
 import io.penstock.controlplane.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.NotBlank;
@@ -15,7 +19,9 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The plan of an organisation. */
 @Path("/v1/orgs/{org}/subscription")
@@ -23,10 +29,27 @@ import java.util.Map;
 @RunOnVirtualThread
 public class SubscriptionResource {
     private final TenantBilling billing;
+    private final Forwarding forwarding;
+    private final UseReports reports;
+    private final PlanFitting fitting;
+    private final Tenancy tenancy;
+    private final RequestInfo request;
     private final Bodies bodies;
 
-    SubscriptionResource(TenantBilling billing, Bodies bodies) {
+    SubscriptionResource(
+            TenantBilling billing,
+            Forwarding forwarding,
+            UseReports reports,
+            PlanFitting fitting,
+            Tenancy tenancy,
+            RequestInfo request,
+            Bodies bodies) {
         this.billing = billing;
+        this.forwarding = forwarding;
+        this.reports = reports;
+        this.fitting = fitting;
+        this.tenancy = tenancy;
+        this.request = request;
         this.bodies = bodies;
     }
 
@@ -45,6 +68,7 @@ public class SubscriptionResource {
     public Response put(@PathParam("org") String org, byte[] body) {
         SubscriptionPut form = bodies.read(body, SubscriptionPut.class);
         String path = TenantBilling.path(org, "subscription");
+        prepare(org, Permission.BILLING_WRITE, form.plan()).ifPresent(known -> reports.reportLater(org));
         return billing.change(org, new Change("PUT", path, "subscription.changed", form, Map.of("plan", form.plan())));
     }
 
@@ -52,6 +76,20 @@ public class SubscriptionResource {
     @Path("/preview")
     @Requires(Permission.BILLING_READ)
     public Response preview(@PathParam("org") String org, @Context UriInfo uri) {
-        return billing.read(org, new Query(uri).id("plan").required("plan").values(), "subscription", "preview");
+        Map<String, String> query = new Query(uri).id("plan").required("plan").values();
+        Optional<UseReports.Outlook> outlook = prepare(org, Permission.BILLING_READ, query.get("plan"));
+        ObjectNode preview = (ObjectNode) forwarding.readJson(TenantBilling.path(org, "subscription", "preview"), query);
+        List<PlanFitting.AccountLimitChange> changes = outlook
+                .filter(known -> !"none".equals(preview.path("kind").asText()))
+                .map(known -> tenancy.onOrganization(
+                        request.principal(), org, scope -> fitting.preview(scope, known.target(), known.measured())))
+                .orElse(List.of());
+        return Response.ok(preview.putPOJO("account_limits", changes)).build();
+    }
+
+    private Optional<UseReports.Outlook> prepare(String org, Permission needed, String plan) {
+        tenancy.onOrganization(request.principal(), org, scope -> scope.require(needed));
+        forwarding.prepare(org);
+        return reports.beforeChoosing(org, plan);
     }
 }

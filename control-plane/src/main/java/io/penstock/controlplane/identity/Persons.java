@@ -2,6 +2,7 @@ package io.penstock.controlplane.identity;
 
 import io.penstock.controlplane.access.Members;
 import io.penstock.controlplane.audit.Audit;
+import io.penstock.controlplane.org.Closing;
 import io.penstock.controlplane.org.Organizations;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
@@ -42,6 +43,9 @@ public class Persons {
 
     @Inject
     Members members;
+
+    @Inject
+    Closing closing;
 
     @Inject
     UserDirectory directory;
@@ -106,7 +110,7 @@ public class Persons {
     private Void leave(Scope scope, Principal who) {
         boolean last = members.count(scope) == 1;
         if (last) {
-            close(scope);
+            closing.close(scope);
         }
         members.removeDeleted(scope, who.userId(), !last);
         audit.success(
@@ -115,19 +119,6 @@ public class Persons {
                 "/v1/orgs/" + scope.orgId() + "/members/" + who.userId(),
                 Map.of("reason", "person deleted"));
         return null;
-    }
-
-    private void close(Scope scope) {
-        database.createNativeQuery("update organization set state = 'closed', updated_at = ?2, version = version + 1"
-                        + " where id = ?1")
-                .setParameter(1, scope.orgId())
-                .setParameter(2, clock.instant())
-                .executeUpdate();
-        database.createNativeQuery(
-                        "update service_account set disabled = true, version = version + 1 where org_id = ?1")
-                .setParameter(1, scope.orgId())
-                .executeUpdate();
-        audit.success(scope, "organization.closed", "/v1/orgs/" + scope.orgId(), Map.of());
     }
 
     private long accounts(Scope scope) {
@@ -165,7 +156,8 @@ public class Persons {
                 sub,
                 "",
                 () -> database.createNativeQuery(
-                                "update app_user set deleted_at = null where sub = ?1 and deleted_at is not null returning id")
+                                "update app_user set deleted_at = null, profile_changed_at = null"
+                                        + " where sub = ?1 and deleted_at is not null returning id")
                         .setParameter(1, sub)
                         .getResultList());
         for (Object id : gone) {

@@ -17,14 +17,14 @@ enum Effect {
             "PATCH .*|POST .*/actions/(?:rotate|pause|resume|reset|unpin|redrive|promote)|DELETE .*/revocations/\\{[^/]*}");
 
     private static final Pattern REMOVING = Pattern.compile(
-            "(?:GET|DELETE) .*|POST .*/(?:actions/(?:revoke|purge|decline|discard|cancel-redrive|check|dismiss|restore-finding)"
+            "(?:GET|DELETE) .*|POST .*/(?:actions/(?:close|revoke|purge|decline|discard|cancel-redrive|check|dismiss|restore-finding)"
                     + "|revocations|onboarding/dismiss)");
 
     /** Starting an organisation and accepting an invitation check the standing themselves. */
     private static final Pattern OUTSIDE = Pattern.compile("\\w+ /v1/staff/.*"
             // Securing the sign-in must work in every standing.
-            + "|POST /v1/me/second-factor/.*|PUT .*/(?:sso|sign-in-policy)"
-            + "|POST (?:/auth/logout|/v1/orgs|/v1/me/actions/delete|/v1/invitations/(?:accept|preview))");
+            + "|POST /v1/me/(?:second-factor|actions)/.*|PUT .*/(?:sso|sign-in-policy)"
+            + "|POST (?:/auth/logout|/v1/orgs|/v1/invitations/(?:accept|preview))");
 
     /**
      * @param route method and path template, such as {@code POST /v1/orgs/{org}/projects}

@@ -12,6 +12,7 @@ import io.penstock.controlplane.web.Ids;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
 import jakarta.persistence.EntityManager;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -42,6 +43,7 @@ public class EntitlementFeed {
     private final PooledAccounts accounts;
     private final Owners owners;
     private final DirectoryFeed directory;
+    private final Event<PlanChanged> planChanged;
     private final Audit audit;
     private final EntityManager database;
     private final Ids ids;
@@ -58,6 +60,7 @@ public class EntitlementFeed {
             PooledAccounts accounts,
             Owners owners,
             DirectoryFeed directory,
+            Event<PlanChanged> planChanged,
             Audit audit,
             EntityManager database,
             Ids ids,
@@ -69,6 +72,7 @@ public class EntitlementFeed {
         this.accounts = accounts;
         this.owners = owners;
         this.directory = directory;
+        this.planChanged = planChanged;
         this.audit = audit;
         this.database = database;
         this.ids = ids;
@@ -237,6 +241,10 @@ public class EntitlementFeed {
             }
             entitlements.store(offered);
             accounts.restrict(scope, offered);
+            // An entitlement from a restored backup must not cut the accounts of a tenant that has upgraded since.
+            if (offered.generation() > copy.generation() && !offered.planLimits().equals(copy.planLimits())) {
+                planChanged.fire(new PlanChanged(scope, copy, offered));
+            }
             owners.bar(scope, offered.standing());
             audit(scope, copy.standing(), offered.standing());
             auditRates(scope, copy, offered);

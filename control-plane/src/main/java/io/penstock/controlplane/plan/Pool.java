@@ -1,6 +1,8 @@
 package io.penstock.controlplane.plan;
 
 import io.penstock.controlplane.billing.Billing;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Scope;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
@@ -43,6 +45,20 @@ public class Pool {
     /** Takes no lock. */
     public boolean limitsNothing(String orgId) {
         return entitlement(orgId).limitsNothing();
+    }
+
+    /** Refuses a change in a closed organisation. Under the lock, the answer stays true until the transaction ends. */
+    public void requireOpen(String orgId) {
+        boolean closed = !database.createNativeQuery("select 1 from organization where id = ?1 and state = 'closed'")
+                .setParameter(1, orgId)
+                .getResultList()
+                .isEmpty();
+        if (closed) {
+            throw ProblemException.of(
+                            ErrorCode.STATE_CONFLICT,
+                            "The organisation is closed. Its invoices can still be read and paid. Start a new one for anything else.")
+                    .param("state", "closed");
+        }
     }
 
     public Standing standing(String orgId) {

@@ -37,12 +37,14 @@ public final class Room {
 
     /**
      * The default for one limit of an account: {@code usual} if that fits, else the account's part of what the others have left.
+     * A ceiling is the plan's, if the plan has one.
      *
      * @param weight how many times the value counts against the pool
      */
     public long fit(String accountId, Limit limit, long usual, int weight) {
         if (!limit.pooled()) {
-            return Math.min(usual, allowed.get(limit));
+            long ofPlan = entitlement.planLimits().get(limit.code());
+            return Math.min(ofPlan < 0 ? usual : ofPlan, allowed.get(limit));
         }
         Amounts others = others(accountId);
         long left = Amounts.left(allowed.get(limit), others.get(limit));

@@ -55,7 +55,7 @@ public record Standing(
         return state == State.RESTRICTED || suspended();
     }
 
-    boolean byStaff() {
+    public boolean byStaff() {
         return suspended() && reason != null && STAFF_REASONS.contains(reason);
     }
 

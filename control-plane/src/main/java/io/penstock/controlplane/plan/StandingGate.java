@@ -67,13 +67,16 @@ public class StandingGate {
         }
     }
 
-    /** The operation itself answers for an id that is malformed, unknown or foreign. */
+    /** Refuses a closed organisation. The operation itself answers for an id that is malformed, unknown or foreign. */
     private Standing standing(String object) {
         if (!object.matches("\\w{1,64}")) {
             return Standing.ACTIVE;
         }
         try {
-            return tenancy.onResource(request.principal(), object, scope -> pool.standing(scope.orgId()));
+            return tenancy.onResource(request.principal(), object, scope -> {
+                pool.requireOpen(scope.orgId());
+                return pool.standing(scope.orgId());
+            });
         } catch (ProblemException refused) {
             if (refused.code() == ErrorCode.NOT_FOUND) {
                 return Standing.ACTIVE;

@@ -1,0 +1,71 @@
+package io.penstock.billing.subscription;
+
+import io.penstock.billing.catalog.PlanVersion;
+import io.penstock.billing.customer.Customers;
+import io.penstock.billing.store.Transactions;
+import io.penstock.billing.web.Bodies;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.validation.constraints.NotNull;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Response;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Lets the control plane compare an organisation's real use with another plan. */
+@Path("/internal/v1")
+@Produces("application/json")
+@RunOnVirtualThread
+public class FitResource {
+    private final Transactions transactions;
+    private final Customers customers;
+    private final Subscriptions subscriptions;
+    private final Quotes quotes;
+    private final Entitled entitled;
+    private final Bodies bodies;
+
+    /** {@code limits} are the plan's with the organisation's overrides. */
+    record Target(Map<String, Long> planLimits, Map<String, Long> limits) {}
+
+    record Measured(@NotNull Map<String, @NotNull Long> inUse) {}
+
+    /** The control plane keeps measuring while a change is scheduled. */
+    record Receipt(boolean scheduled) {}
+
+    FitResource(Transactions transactions, Customers customers, Subscriptions subscriptions, Quotes quotes, Entitled entitled, Bodies bodies) {
+        this.transactions = transactions;
+        this.customers = customers;
+        this.subscriptions = subscriptions;
+        this.quotes = quotes;
+        this.entitled = entitled;
+        this.bodies = bodies;
+    }
+
+    @GET
+    @Path("/orgs/{org}/subscription/target")
+    public Response target(@PathParam("org") String org, @QueryParam("plan") String planKey) {
+        Target target = transactions.tenant(org, () -> {
+            PlanVersion plan = quotes.newest(customers.get(org), planKey, any -> true);
+            Map<String, Long> limits = new HashMap<>(plan.limits());
+            limits.putAll(entitled.overrides(org));
+            return new Target(plan.limits(), limits);
+        });
+        return Response.ok(target).build();
+    }
+
+    @PUT
+    @Path("/orgs/{org}/subscription/in-use")
+    public Response measured(@PathParam("org") String org, byte[] body) {
+        Measured measured = bodies.read(body, Measured.class);
+        Receipt receipt = transactions.change(org, () -> {
+            SubscriptionRow row = subscriptions.row(customers.get(org).orgId);
+            row.inUse = measured.inUse();
+            return new Receipt(row.scheduledPlan != null && !row.scheduledForced);
+        });
+        return Response.ok(receipt).build();
+    }
+}

@@ -1,0 +1,139 @@
+package io.penstock.controlplane.billingapi;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.account.AccountUse;
+import io.penstock.controlplane.accountapi.PlanFitting;
+import io.penstock.controlplane.accountservice.AccountService;
+import io.penstock.controlplane.billing.Billing;
+import io.penstock.controlplane.plan.Allowance;
+import io.penstock.controlplane.plan.Amounts;
+import io.penstock.controlplane.plan.Limit;
+import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.task.DueHandler;
+import io.penstock.controlplane.task.DueTasks;
+import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.web.Ids;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jboss.logging.Logger;
+
+/**
+ * Tells billing what an organisation really uses, so that unused limits do not hold up a downgrade. It reports when a smaller plan
+ * is previewed or chosen, and then regularly until the change is made or withdrawn.
+ */
+@ApplicationScoped
+public class UseReports implements DueHandler {
+    private static final Logger LOG = Logger.getLogger(UseReports.class);
+    private static final String KIND = "plan.report_use";
+    private static final Duration INTERVAL = Duration.ofMinutes(15);
+    private static final List<Limit> MEASURED = List.of(
+            Limit.CONNECTIONS, Limit.STORAGE_BYTES, Limit.MEMORY_BYTES, Limit.STREAMS, Limit.CONSUMERS, Limit.IMPORTS, Limit.EXPORTS);
+
+    private final Billing billing;
+    private final PlanFitting fitting;
+    private final Tenancy tenancy;
+    private final DueTasks due;
+    private final ObjectMapper json;
+    private final Ids ids;
+    private final Clock clock;
+
+    UseReports(
+            Billing billing,
+            PlanFitting fitting,
+            Tenancy tenancy,
+            DueTasks due,
+            ObjectMapper json,
+            Ids ids,
+            Clock clock) {
+        this.billing = billing;
+        this.fitting = fitting;
+        this.tenancy = tenancy;
+        this.due = due;
+        this.json = json;
+        this.ids = ids;
+        this.clock = clock;
+    }
+
+    /** The limits under another plan, and the accounts' use if that plan lowers any. */
+    record Outlook(Allowance target, Map<String, AccountUse.Use> measured) {}
+
+    /** Empty if billing does not know the plan, which the call that follows explains. */
+    Optional<Outlook> beforeChoosing(String orgId, String plan) {
+        Billing.Answer answer = billing.call(call("GET", orgId, "target").withQuery(Map.of("plan", plan)));
+        if (!answer.ok()) {
+            return Optional.empty();
+        }
+        JsonNode body = read(answer);
+        Allowance target = new Allowance(amounts(body.path("plan_limits")), amounts(body.path("limits")));
+        Map<String, AccountUse.Use> measured = Map.of();
+        if (tenancy.runAs(orgId, scope -> fitting.lowers(scope, target))) {
+            try {
+                measured = fitting.measure(orgId);
+            } catch (ProblemException away) {
+                // An outage of the broker must not prevent a cancellation. Later reports correct this one.
+                LOG.infof("the use of %s was not measured: %s", orgId, away.getMessage());
+            }
+            report(orgId, measured);
+        }
+        return Optional.of(new Outlook(target, measured));
+    }
+
+    void reportLater(String orgId) {
+        tenancy.runAs(orgId, scope -> {
+            due.add(scope, KIND, orgId, "", clock.instant().plus(INTERVAL));
+            return null;
+        });
+    }
+
+    @Override
+    public String kind() {
+        return KIND;
+    }
+
+    @Override
+    public void run(DueTasks.Task task) {
+        if (billing.configured() && report(task.orgId(), fitting.measure(task.orgId()))) {
+            reportLater(task.orgId());
+        }
+    }
+
+    /** Returns whether a scheduled change depends on further reports. */
+    private boolean report(String orgId, Map<String, AccountUse.Use> measured) {
+        Amounts inUse = tenancy.runAs(orgId, scope -> fitting.inUse(scope, measured));
+        ObjectNode body = json.createObjectNode();
+        MEASURED.forEach(limit -> body.withObject("in_use").put(limit.code(), Amounts.toWire(inUse.get(limit))));
+        Billing.Call call = call("PUT", orgId, "in-use").withBody(body.toString().getBytes(StandardCharsets.UTF_8));
+        return read(billing.call(call)).path("scheduled").asBoolean();
+    }
+
+    private Billing.Call call(String method, String orgId, String below) {
+        return Billing.Call.of(
+                new AccountService.Reason("system:plans", "subscription.fit", ids.next("req")),
+                method,
+                TenantBilling.path(orgId, "subscription", below));
+    }
+
+    private JsonNode read(Billing.Answer answer) {
+        if (!answer.ok()) {
+            throw Billing.away();
+        }
+        try {
+            return json.readTree(answer.body());
+        } catch (IOException notJson) {
+            throw new UncheckedIOException("billing's answer is not JSON", notJson);
+        }
+    }
+
+    private static Amounts amounts(JsonNode named) {
+        return Amounts.of(limit -> Amounts.fromWire(named.required(limit.code()).asLong()));
+    }
+}

@@ -1,0 +1,71 @@
+package io.penstock.controlplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.controlplane.testing.ApiClient;
+import io.penstock.controlplane.testing.ApiClient.Answer;
+import io.penstock.controlplane.testing.BillingSamples;
+import io.penstock.controlplane.testing.QuickProfile;
+import io.penstock.controlplane.testing.Tenant;
+import io.quarkus.test.junit.QuarkusTest;
+import io.quarkus.test.junit.TestProfile;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** An owner closes an organisation. */
+@QuarkusTest
+@TestProfile(QuickProfile.class)
+class ClosingTest extends PlanTest {
+    @Test
+    void closingDeletesTheAccountsTellsBillingAndCannotBeUndone() {
+        Tenant tenant = Tenant.signedUp(base, "closes");
+        String org = "/v1/orgs/" + tenant.org();
+        ApiClient machine = ApiClient.withToken(base, tenant.token("viewer", "*:read"));
+
+        succeeded(close(tenant, tenant.api()));
+        succeeded(close(tenant, tenant.api()));
+
+        assertThat(tenant.api().get(org).text("state")).isEqualTo("closed");
+        Answer gone = tenant.api().get(tenant.accountPath());
+        assertThat(Instant.parse(gone.text("params.purge_at"))).isBefore(Instant.parse(gone.text("params.deleted_at")).plus(Duration.ofHours(2)));
+        await(() -> plans.entry(tenant.org()) != null && plans.entry(tenant.org()).path("closed").asBoolean());
+        assertThat(machine.get(org).status()).isIn(401, 404);
+        assertThat(List.of(
+                        createAccount(tenant, "again", Map.of()),
+                        tenant.api().post(org + "/projects", Map.of("name", "again")),
+                        tenant.api().post(tenant.accountPath() + "/actions/restore", Map.of())))
+                .allSatisfy(answer -> assertThat(answer.text("params.state")).isEqualTo("closed"));
+    }
+
+    @Test
+    void closingNeedsAnOwnerTheNameAndUnprotectedAccounts() {
+        Tenant tenant = Tenant.signedUp(base, "stays");
+        assertThat(close(tenant, tenant.join(base, "admin", null)).status()).isEqualTo(403);
+        assertThat(close(tenant, Tenant.signedUp(base, "stranger").api()).status()).isEqualTo(404);
+        assertThat(tenant.api().post("/v1/orgs/" + tenant.org() + "/actions/close", Map.of("name", "another")).code()).isEqualTo("validation_failed");
+        succeeded(tenant.api().patch(tenant.accountPath(), Map.of("deletion_protection", true)));
+        assertThat(close(tenant, tenant.api()).code()).isEqualTo("deletion_protected");
+        restrict(tenant, "suspended", "stop_all", "legal");
+        assertThat(close(tenant, tenant.api()).code()).isEqualTo("account_suspended");
+        succeeded(tenant.api().get(tenant.accountPath()));
+    }
+
+    @Test
+    void closingShedsNoDebt() {
+        Tenant tenant = Tenant.signedUp(base, "owes");
+        succeeded(close(tenant, tenant.api()));
+        restrict(tenant, "suspended", "stop_all", "payment_overdue");
+
+        assertThat(tenant.api().post("/v1/orgs", Map.of("name", "fresh")).code()).isEqualTo("payment_required");
+        BillingSamples.install(billing);
+        succeeded(tenant.api().get("/v1/orgs/" + tenant.org() + "/invoices"));
+    }
+
+    private static Answer close(Tenant tenant, ApiClient caller) {
+        String org = "/v1/orgs/" + tenant.org();
+        return caller.post(org + "/actions/close", Map.of("name", tenant.api().get(org).text("name") + " "));
+    }
+}
