@@ -7,7 +7,7 @@ import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.PublishResult;
 import io.penstock.jetstream.state.ScheduleRecord;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
-import io.penstock.jetstream.state.schedule.Timing;
+import io.penstock.protocol.schedule.Timing;
 import io.penstock.jetstream.stream.StreamFeature;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.jetstream.stream.StreamWriter;

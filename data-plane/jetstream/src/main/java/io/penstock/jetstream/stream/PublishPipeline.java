@@ -3,7 +3,7 @@ package io.penstock.jetstream.stream;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.Interest;
-import io.penstock.jetstream.config.TimeZones;
+import io.penstock.protocol.schedule.TimeZones;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.PublishResult;

@@ -12,7 +12,7 @@ import io.penstock.jetstream.schedule.Scheduler;
 import io.penstock.jetstream.sourcing.SourceViews;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
-import io.penstock.jetstream.state.schedule.Timing;
+import io.penstock.protocol.schedule.Timing;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;

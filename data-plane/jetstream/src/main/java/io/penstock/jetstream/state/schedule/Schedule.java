@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state.schedule;
 
+import io.penstock.protocol.schedule.Timing;
 import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.header.PublishHeaders;

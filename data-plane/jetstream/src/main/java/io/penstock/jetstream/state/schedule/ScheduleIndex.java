@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state.schedule;
 
+import io.penstock.protocol.schedule.Timing;
 import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.index.LongTable;
 import io.penstock.protocol.binary.ByteReader;

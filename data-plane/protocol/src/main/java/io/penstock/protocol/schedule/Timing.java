@@ -1,4 +1,4 @@
-package io.penstock.jetstream.state.schedule;
+package io.penstock.protocol.schedule;
 
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.GoTime;

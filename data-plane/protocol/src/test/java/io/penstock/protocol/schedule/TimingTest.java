@@ -1,4 +1,4 @@
-package io.penstock.jetstream.state.schedule;
+package io.penstock.protocol.schedule;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

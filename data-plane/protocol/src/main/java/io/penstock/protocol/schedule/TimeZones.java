@@ -1,4 +1,4 @@
-package io.penstock.jetstream.config;
+package io.penstock.protocol.schedule;
 
 import java.time.ZoneId;
 import java.util.Set;
