@@ -86,7 +86,7 @@ public class JetStream {
      * Has the broker run all checks of a create or update without making the change. Throws the refusal that the real request
      * would get, or returns the configuration that would be stored.
      *
-     * @param request `CREATE.<stream>`, `UPDATE.<stream>` or `CONSUMER.<stream>.<consumer>`
+     * @param request `CREATE.<stream>`, `UPDATE.<stream>`, `PROMOTE.<mirror>` or `CONSUMER.<stream>.<consumer>`
      */
     public JsonNode check(String accountId, String request, JsonNode body) {
         ObjectNode checked =

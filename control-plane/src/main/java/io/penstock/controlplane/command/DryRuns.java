@@ -1,5 +1,9 @@
 package io.penstock.controlplane.command;
 
+import io.penstock.claims.KeyType;
+import io.penstock.claims.NKeys;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -74,6 +78,14 @@ public class DryRuns {
     /** A dry run of something that is no object: an action. */
     public static DryRun action(Map<String, Object> affected, String... warnings) {
         return new DryRun(true, JsonNodeFactory.instance.arrayNode(), affected, List.of(warnings), null);
+    }
+
+    /** For dry runs, which do not reach the same check in account-service. The key may be null. */
+    public static void requireKey(KeyType type, String field, String publicKey) {
+        if (publicKey != null && !NKeys.isPublicKey(type, publicKey)) {
+            throw ProblemException.invalidField(
+                    ErrorCode.VALIDATION_FAILED, field, "checksum", "the key's checksum is wrong; copy it again");
+        }
     }
 
     private JsonNode shown(Object view) {

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.counter;
 
+import io.penstock.controlplane.stream.PublishChecks;
 import io.penstock.controlplane.broker.StreamSubjects;
 import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.problem.ProblemException;
@@ -97,6 +98,7 @@ public class CounterResource {
         StreamAccess.Found found = find(account, stream, Permission.MESSAGES_WRITE);
         Publishing.requireStored(found, "subject", form.subject());
         if (dryRun) {
+            PublishChecks.requireAcceptedBy(found.info(), 0);
             return Response.ok(DryRuns.action(Map.of("entries", 1L))).build();
         }
         return idempotency.once(body, () -> {

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.credential;
 
+import io.penstock.claims.KeyType;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.account.AccountRepository;
@@ -370,6 +371,7 @@ public class CredentialResource {
         Users.Settings settings =
                 new Users.Settings(form.name(), form.signingKeyGroupId(), null, null, null, form.rateLimits());
         if (dryRun) {
+            DryRuns.requireKey(KeyType.USER, "public_key", wish.publicKey());
             return Response.ok(dryRuns.of(
                             account,
                             scope -> Outcome.created(views.user(userChanges.create(scope, account, settings)))))

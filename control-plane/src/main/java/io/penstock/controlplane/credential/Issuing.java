@@ -1,5 +1,7 @@
 package io.penstock.controlplane.credential;
 
+import io.penstock.controlplane.command.DryRuns;
+import io.penstock.claims.KeyType;
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.accountservice.AccountService.Issued;
 import io.penstock.controlplane.audit.Audit;
@@ -110,6 +112,7 @@ public class Issuing {
 
     /** What would be issued, in a transaction that is undone. */
     CredentialViews.Issuance planned(Scope scope, String userId, Wish wish) {
+        DryRuns.requireKey(KeyType.USER, "public_key", wish.publicKey());
         Plan plan = plan(scope, userId, wish);
         return plan.delivered() != null
                 ? plan.delivered().issuance()

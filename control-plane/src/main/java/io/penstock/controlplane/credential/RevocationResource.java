@@ -1,5 +1,6 @@
 package io.penstock.controlplane.credential;
 
+import io.penstock.claims.KeyType;
 import io.penstock.controlplane.account.AccountRepository;
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.audit.Audit;
@@ -111,6 +112,7 @@ public class RevocationResource {
         }
         check(account);
         if (dryRun) {
+            DryRuns.requireKey(KeyType.USER, "public_key", "*".equals(form.publicKey()) ? null : form.publicKey());
             long going = voided(account, form.publicKey(), form.before()).size();
             return Response.ok(DryRuns.action(Map.of("credentials", going), "Connections with these JWTs are closed."))
                     .build();

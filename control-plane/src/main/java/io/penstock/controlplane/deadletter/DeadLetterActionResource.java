@@ -2,7 +2,6 @@ package io.penstock.controlplane.deadletter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.consumer.Consumers;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.web.Bodies;
@@ -18,7 +17,6 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Response;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 
 /** What a consumer does with dead letters: setting them up and redriving them. */
@@ -109,7 +107,7 @@ public class DeadLetterActionResource {
         bodies.nothing(body);
         JsonNode info = consumers.find(account, stream, consumer, Permission.CONSUMERS_WRITE);
         return dryRun
-                ? Response.ok(DryRuns.action(Map.of())).build()
+                ? Response.ok(redrives.tryCancel(account, info)).build()
                 : once(body, () -> redrives.cancel(account, info));
     }
 

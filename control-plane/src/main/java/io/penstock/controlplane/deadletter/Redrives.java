@@ -1,5 +1,7 @@
 package io.penstock.controlplane.deadletter;
 
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -55,6 +57,11 @@ class Redrives {
 
     DryRun count(String account, JsonNode consumer, ObjectNode request) {
         JsonNode found = send(account, consumer, request.deepCopy().put("dry_run", true));
+        // The broker's own dry run only counts, also while a redrive runs.
+        if ("running".equals(status(account, consumer).at("/redrive/state").asText())) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT, "A redrive of the consumer is running. Wait for it, or cancel it.");
+        }
         List<String> warnings = new ArrayList<>();
         if (!found.path("complete").asBoolean()) {
             warnings.add("Counting stopped early; the redrive takes all of the consumer's dead letters.");
@@ -83,6 +90,18 @@ class Redrives {
                 consumer,
                 "dead_letters.redrive_cancelled",
                 NODES.objectNode().put("cancel", true));
+        return status(account, consumer);
+    }
+
+    DryRun tryCancel(String account, JsonNode consumer) {
+        if (!status(account, consumer).hasNonNull("redrive")) {
+            throw ProblemException.of(
+                    ErrorCode.BROKER_REJECTED, "The broker would refuse: the consumer has no redrive to cancel.");
+        }
+        return DryRuns.action(Map.of());
+    }
+
+    private ObjectNode status(String account, JsonNode consumer) {
         return statuses.consumer(
                 account,
                 consumer.path("stream_name").asText(),

@@ -269,6 +269,9 @@ public class EdgeSiteResource {
             return views.site(removeSources ? scope.require(Permission.STREAMS_WRITE) : scope, row);
         });
         if (dryRun) {
+            if (removeSources) {
+                sources.remove(site.accountId(), site.apiPrefix(), _ -> true, true);
+            }
             return Response.ok(dryRuns.view(Outcome.deleted(site)
                             .warning(
                                     "The site's credentials are revoked. What it has not sent yet stays at the site.")))

@@ -111,7 +111,7 @@ public class FailoverResource {
         if (dryRun) {
             return Response.ok(new Promotion(
                             StreamAccess.view(mirror),
-                            Promotions.wasPromoted(mirror) ? null : promotions.origin(mirror)))
+                            Promotions.wasPromoted(mirror) ? null : promotions.tryPromote(mirror, form.subjects())))
                     .build();
         }
         return idempotency.once(body, () -> {

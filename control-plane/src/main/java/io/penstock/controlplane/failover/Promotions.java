@@ -62,16 +62,8 @@ class Promotions {
     /** @param subjects null for those of the origin */
     Promoted promote(Found mirror, List<String> subjects) {
         Origin origin = origin(mirror);
-        if (!regions.several()) {
-            throw ProblemException.of(
-                    ErrorCode.STATE_CONFLICT,
-                    "The service has one region. Promote the mirror with a PATCH that sets mirror to null.");
-        }
         String account = mirror.account();
-        ObjectNode body = JsonNodeFactory.instance.objectNode();
-        if (subjects != null) {
-            subjects.forEach(body.putArray("subjects")::add);
-        }
+        ObjectNode body = request(subjects);
         JsonNode info = audit.around(
                 account,
                 "stream.promoted",
@@ -87,6 +79,26 @@ class Promotions {
                         origin.mirrorLastSeq()),
                 () -> jetStream.ensure(account, "STREAM.PROMOTE." + mirror.name(), body));
         return new Promoted(new Found(account, info, mirror.deletionProtection()), settled(account, origin, info));
+    }
+
+    /** Throws the refusal that {@link #promote} would get, and changes nothing. */
+    Origin tryPromote(Found mirror, List<String> subjects) {
+        Origin origin = origin(mirror);
+        var _ = jetStream.check(mirror.account(), "PROMOTE." + mirror.name(), request(subjects));
+        return origin;
+    }
+
+    private ObjectNode request(List<String> subjects) {
+        if (!regions.several()) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT,
+                    "The service has one region. Promote the mirror with a PATCH that sets mirror to null.");
+        }
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        if (subjects != null) {
+            subjects.forEach(body.putArray("subjects")::add);
+        }
+        return body;
     }
 
     /** An origin that was reachable has stopped by now, so what it keeps for itself can be counted. */

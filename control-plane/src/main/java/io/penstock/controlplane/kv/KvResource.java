@@ -1,5 +1,6 @@
 package io.penstock.controlplane.kv;
 
+import io.penstock.controlplane.stream.PublishChecks;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.Statuses;
@@ -228,6 +229,7 @@ public class KvResource {
         refuseMirror(found);
         entries.check(found, checked, put);
         if (dryRun) {
+            PublishChecks.requireAcceptedBy(found.info(), put.value().length);
             return Response.ok(DryRuns.action(Map.of("entries", 1L))).build();
         }
         return Etags.answer(entries.put(found, checked, put));
@@ -249,6 +251,7 @@ public class KvResource {
         KvEntry there = entries.get(found, checked, null);
         Etags.check(ifMatch, there.etag());
         if (dryRun) {
+            PublishChecks.requireAcceptedBy(found.info(), 0);
             return Response.ok(DryRuns.action(Map.of("entries", 1L))).build();
         }
         entries.delete(found, checked, revision(ifMatch), purge);

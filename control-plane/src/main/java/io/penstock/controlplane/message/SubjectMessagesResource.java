@@ -1,5 +1,6 @@
 package io.penstock.controlplane.message;
 
+import io.penstock.controlplane.stream.PublishChecks;
 import io.penstock.controlplane.broker.Messaging;
 import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.problem.ProblemException;
@@ -33,12 +34,14 @@ public class SubjectMessagesResource {
 
     private final Publisher publisher;
     private final Tails tails;
+    private final PublishChecks checks;
     private final Bodies bodies;
     private final Idempotency idempotency;
 
-    SubjectMessagesResource(Publisher publisher, Tails tails, Bodies bodies, Idempotency idempotency) {
+    SubjectMessagesResource(Publisher publisher, Tails tails, PublishChecks checks, Bodies bodies, Idempotency idempotency) {
         this.publisher = publisher;
         this.tails = tails;
+        this.checks = checks;
         this.bodies = bodies;
         this.idempotency = idempotency;
     }
@@ -65,6 +68,7 @@ public class SubjectMessagesResource {
     public Response publish(@PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, byte[] body) {
         Messaging.Outgoing message = publisher.checked(account, bodies.read(body, MessageSend.class));
         if (dryRun) {
+            checks.requireAccepted(account, message.subject(), message.payload().length);
             return Response.ok(DryRuns.action(Map.of("messages", "1"))).build();
         }
         return idempotency.once(body, () -> {

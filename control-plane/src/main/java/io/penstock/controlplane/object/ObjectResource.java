@@ -1,5 +1,7 @@
 package io.penstock.controlplane.object;
 
+import io.penstock.controlplane.stream.PublishChecks;
+import io.penstock.controlplane.stream.StreamAccess;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.StreamSubjects;
@@ -149,10 +151,11 @@ public class ObjectResource {
             @PathParam("item") String item,
             @QueryParam("name") String name,
             @QueryParam("dry_run") boolean dryRun) {
-        buckets.find(account, bucket, ObjectForm.OBJECTS, Permission.OBJECTS_WRITE);
+        StreamAccess.Found found = buckets.find(account, bucket, ObjectForm.OBJECTS, Permission.OBJECTS_WRITE);
         String object = name == null ? item : name;
         if (dryRun) {
             long size = items.get(account, bucket, object).meta().path("size").asLong();
+            PublishChecks.requireAcceptedBy(found.info(), 0);
             return Response.ok(DryRuns.action(Map.of("bytes", size))).build();
         }
         items.delete(account, bucket, object);

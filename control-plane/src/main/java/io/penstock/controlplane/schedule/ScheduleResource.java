@@ -1,5 +1,8 @@
 package io.penstock.controlplane.schedule;
 
+import java.time.Clock;
+import io.penstock.controlplane.stream.PublishChecks;
+import io.penstock.controlplane.stream.StreamForms;
 import io.penstock.controlplane.broker.StreamSubjects;
 import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.stream.Messages;
@@ -39,13 +42,17 @@ public class ScheduleResource {
     private final StreamAccess access;
     private final Schedules schedules;
     private final Paging paging;
+    private final PublishChecks checks;
+    private final Clock clock;
     private final Bodies bodies;
     private final Idempotency idempotency;
 
-    ScheduleResource(StreamAccess access, Schedules schedules, Paging paging, Bodies bodies, Idempotency idempotency) {
+    ScheduleResource(StreamAccess access, Schedules schedules, Paging paging, PublishChecks checks, Clock clock, Bodies bodies, Idempotency idempotency) {
         this.access = access;
         this.schedules = schedules;
         this.paging = paging;
+        this.checks = checks;
+        this.clock = clock;
         this.bodies = bodies;
         this.idempotency = idempotency;
     }
@@ -110,6 +117,8 @@ public class ScheduleResource {
         boolean replace = Boolean.TRUE.equals(form.replace());
         if (dryRun) {
             long replaced = schedules.toReplace(found, form.subject(), replace);
+            ScheduleForm.requireAccepted(found, draft, clock.instant());
+            checks.requireAccepted(account, draft.subject(), draft.payload().length);
             return Response.ok(DryRuns.action(Map.of("messages", replaced == 0 ? "0" : "1")))
                     .build();
         }
@@ -140,6 +149,7 @@ public class ScheduleResource {
         StreamAccess.Found found = find(account, stream, Permission.MESSAGES_WRITE);
         Messages.Message schedule = schedules.stored(found, Publishing.inPath(subject));
         if (dryRun) {
+            StreamForms.requireAllowed(found.info(), "deny_purge");
             return Response.ok(DryRuns.action(Map.of("messages", "1"))).build();
         }
         schedules.cancel(found, schedule);

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.sharing;
 
+import io.penstock.claims.KeyType;
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.command.Commands;
 import io.penstock.controlplane.command.DryRuns;
@@ -124,6 +125,7 @@ public class ShareResource {
     public Response create(@PathParam("export") String export, @QueryParam("dry_run") boolean dryRun, byte[] body) {
         ShareCreate form = bodies.read(body, ShareCreate.class);
         if (dryRun) {
+            DryRuns.requireKey(KeyType.ACCOUNT, "target_public_key", form.targetPublicKey());
             return Response.ok(dryRuns.of(
                             export, scope -> shares.write(scope, shares.plan(scope, export, form), "not signed")))
                     .build();

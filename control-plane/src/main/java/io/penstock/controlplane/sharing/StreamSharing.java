@@ -1,5 +1,6 @@
 package io.penstock.controlplane.sharing;
 
+import io.penstock.claims.KeyType;
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.command.DryRun;
@@ -51,6 +52,7 @@ class StreamSharing {
     }
 
     DryRun tryShare(String account, StreamShareResource.StreamShareCreate form) {
+        DryRuns.requireKey(KeyType.ACCOUNT, "target_public_key", form.targetPublicKey());
         requireShareable(account, form.stream());
         String id = ids.next("sshr");
         Function<Scope, StreamShareEntity> draft = scope -> shares.draft(scope, account, id, form, clock.instant());

@@ -154,10 +154,14 @@ public class Buckets {
         try {
             current = find(account, bucket, form, permission);
         } catch (ProblemException gone) {
-            if (!permanent || dryRun || gone.code() != ErrorCode.DELETED_RECOVERABLE) {
+            if (!permanent || gone.code() != ErrorCode.DELETED_RECOVERABLE) {
                 throw gone;
             }
-            streams.purge(access.deleted(account, form.kind().stream(bucket), permission));
+            StreamRecord deleted = access.deleted(account, form.kind().stream(bucket), permission);
+            if (dryRun) {
+                return Response.ok(DryRuns.action(affected(streams.remains(deleted)))).build();
+            }
+            streams.purge(deleted);
             return Response.noContent().build();
         }
         Etags.require(ifMatch, current.etag());

@@ -90,11 +90,13 @@ public class ExternalSources {
                 .filter(found ->
                         found.info().at("/config/sources").valueStream().anyMatch(going))
                 .toList();
-        if (!dryRun) {
-            for (StreamAccess.Found listed : changed) {
-                StreamAccess.Found current = access.find(account, listed.name(), Permission.STREAMS_WRITE);
-                ObjectNode config = configOf(current);
-                config.withArrayProperty("sources").removeIf(going);
+        for (StreamAccess.Found listed : changed) {
+            StreamAccess.Found current = access.find(account, listed.name(), Permission.STREAMS_WRITE);
+            ObjectNode config = configOf(current);
+            config.withArrayProperty("sources").removeIf(going);
+            if (dryRun) {
+                streams.tryUpdate(current, config);
+            } else {
                 streams.update(current, StreamKind.STREAM, config);
             }
         }

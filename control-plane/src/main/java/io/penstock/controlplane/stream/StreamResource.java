@@ -200,19 +200,19 @@ public class StreamResource {
         try {
             current = access.find(account, stream, region, Permission.STREAMS_WRITE);
         } catch (ProblemException gone) {
-            if (!permanent || dryRun || gone.code() != ErrorCode.DELETED_RECOVERABLE) {
+            if (!permanent || gone.code() != ErrorCode.DELETED_RECOVERABLE) {
                 throw gone;
             }
-            streams.purge(access.deleted(account, stream, Permission.STREAMS_WRITE));
+            StreamRecord deleted = access.deleted(account, stream, Permission.STREAMS_WRITE);
+            if (dryRun) {
+                return deletionImpact(streams.remains(deleted), null);
+            }
+            streams.purge(deleted);
             return Response.noContent().build();
         }
         Etags.require(ifMatch, current.etag());
         if (dryRun) {
-            Instant until = streams.restorableUntil(current, permanent);
-            ObjectNode out = NODES.objectNode();
-            out.set("affected", Streams.affected(current.info()));
-            out.put("restorable_until", until == null ? null : JsonSettings.format(until));
-            return Response.ok(out).build();
+            return deletionImpact(current.info(), streams.restorableUntil(current, permanent));
         }
         streams.delete(current, StreamKind.STREAM, permanent);
         return Response.noContent().build();
@@ -286,6 +286,13 @@ public class StreamResource {
 
     private void addStatus(String account, List<ObjectNode> rows) {
         Statuses.addTo(rows, row -> statuses.stream(account, row.path("name").asText()));
+    }
+
+    private static Response deletionImpact(JsonNode info, Instant restorableUntil) {
+        ObjectNode out = NODES.objectNode();
+        out.set("affected", Streams.affected(info));
+        out.put("restorable_until", restorableUntil == null ? null : JsonSettings.format(restorableUntil));
+        return Response.ok(out).build();
     }
 
     private static ObjectNode dryRun(StreamAccess.Found after, JsonNode changes) {

@@ -269,6 +269,11 @@ public class Streams {
         }
     }
 
+    /** What the broker still holds of a deleted stream. */
+    JsonNode remains(StreamRecord record) {
+        return jetStream.stream(record.account(), record.name());
+    }
+
     /** What is deleted already, for good. */
     void purge(StreamRecord record) {
         StreamKind kind = StreamKind.of(record.name());

@@ -1,8 +1,10 @@
 package io.penstock.controlplane.testing;
 
+import io.penstock.claims.KeyType;
+import io.penstock.claims.NKeyPair;
+import java.security.SecureRandom;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Map;
 
 /** One of each resource of an account, for tests of every operation, and bodies that create more. */
@@ -76,10 +78,10 @@ public final class ResourceSeeds {
             case "addToCounter" -> Map.of("subject", "s.counter", "increment", "1");
             case "redriveDeadLetters" -> Map.of("all", true);
             case "discardDeadLetters" -> Map.of("dead_letter_stream", "S", "all", true);
-            case "createStreamShare" -> Map.of("stream", "S", "target_public_key", key("A", name));
+            case "createStreamShare" -> Map.of("stream", "S", "target_public_key", key(KeyType.ACCOUNT));
             case "createExport" -> Map.of("name", name, "subject", name + ".>", "type", "stream");
-            case "createShare" -> Map.of("target_public_key", key("A", name));
-            case "createRevocation" -> Map.of("public_key", key("U", name));
+            case "createShare" -> Map.of("target_public_key", key(KeyType.ACCOUNT));
+            case "createRevocation" -> Map.of("public_key", key(KeyType.USER));
             case "createImport" ->
                 Map.of(
                         "name",
@@ -96,8 +98,9 @@ public final class ResourceSeeds {
         };
     }
 
-    private static String key(String prefix, String from) {
-        String letters = from.toUpperCase(Locale.ROOT).replaceAll("[^A-Z2-7]", "A");
-        return (prefix + letters + "A".repeat(56)).substring(0, 56);
+    private static String key(KeyType type) {
+        try (NKeyPair pair = NKeyPair.generate(type, new SecureRandom())) {
+            return pair.publicKey();
+        }
     }
 }
