@@ -166,6 +166,9 @@ test('a stream is made in the home region and mirrored to the other', async ({ o
   });
 
   await expect(stranger.call('POST', `${streams}/ORDERS_WEST/actions/promote`, {})).rejects.toThrow(/not_found/);
+  const tryPromote = (body: object) => owner.call('POST', `${streams}/ORDERS_WEST/actions/promote?dry_run=true`, body);
+  await expect(tryPromote({ subjects: ['a..b'] })).rejects.toThrow(/broker_rejected/);
+  expect(await tryPromote({})).toMatchObject({ origin: { state: 'reachable' } });
   const close = owner.call('PATCH', `/accounts/${owner.account}`, { regions: ['east'] });
   await expect(close).rejects.toThrow(/state_conflict.*ORDERS_WEST/);
 });
@@ -184,6 +187,12 @@ test('streams are made in a region that no client of the account has used', asyn
     if (name === 'moved') await stranger.call('PATCH', `/accounts/${id}`, { home_region: 'west' });
     const made = await stranger.call('POST', `/accounts/${id}/streams`, { name: 'FIRST', ...placement });
     expect(made, name).toMatchObject({ region: 'west' });
+
+    const consumers = `/accounts/${id}/streams/FIRST/consumers`;
+    await stranger.call('POST', consumers, { name: 'worker' });
+    await stranger.call('POST', `${consumers}/worker/actions/set-up-dead-letters`, {});
+    const letters = name === 'moved' ? 'DEAD_LETTERS' : 'DEAD_LETTERS_WEST';
+    expect(await stranger.call('GET', `/accounts/${id}/streams/${letters}`)).toMatchObject({ region: 'west' });
   }
 });
 

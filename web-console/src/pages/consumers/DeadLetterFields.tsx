@@ -1,10 +1,12 @@
 import { Switch } from '@mantine/core';
+import { useEffect } from 'react';
 import { useSetUpDeadLetters } from '../../api/dead-letters';
 import { asApiError } from '../../api/error';
-import { useStreams } from '../../api/queries';
+import { useStream, useStreams } from '../../api/queries';
 import { useHere } from '../../frame/here';
 import { deadLetterSubject } from '../../lib/consumer-model';
 import { streamTaking } from '../../lib/stream-words';
+import { useOpenRegions } from '../../regions/api';
 import { TextField } from '../../ui/FormFields';
 import type { ConsumerFormApi } from './ConsumerFields';
 
@@ -12,7 +14,16 @@ const DEFAULT_DELIVERIES = '5';
 
 export function DeadLetterFields({ form }: { form: ConsumerFormApi }) {
   const { values } = form;
-  const streams = useStreams(useHere().account.id).data?.data ?? [];
+  const account = useHere().account.id;
+  const streams = useStreams(account).data?.data ?? [];
+  const [home, ...others] = useOpenRegions(account);
+  const region = useStream(account, values.stream).data?.region ?? home ?? '';
+  const plainRegion = streams.find((stream) => stream.name === 'DEAD_LETTERS')?.region ?? home;
+  // As in the API: the home region has the plain names, unless a former home still holds them.
+  const deadRegion = others.length > 0 && (region !== home || plainRegion !== home) ? region : '';
+  useEffect(() => {
+    if (values.deadRegion !== deadRegion) form.setFieldValue('deadRegion', deadRegion);
+  }, [form, values.deadRegion, deadRegion]);
   const target = streamTaking(deadLetterSubject(values), streams);
   const turn = (on: boolean) => {
     form.setFieldValue('deadLetters', on);
@@ -39,7 +50,7 @@ export function DeadLetterFields({ form }: { form: ConsumerFormApi }) {
           help={
             target
               ? `The stream ${target.name} takes it.`
-              : 'Saving makes the stream DEAD_LETTERS, or adds the subject to it.'
+              : `Saving makes the stream DEAD_LETTERS${deadRegion && `_${deadRegion.toUpperCase()}`}, or adds the subject to it.`
           }
         />
       ) : null}

@@ -1,5 +1,8 @@
 package io.penstock.controlplane.deadletter;
 
+import io.penstock.controlplane.account.AccountAccess;
+import io.penstock.controlplane.region.Regions;
+import io.penstock.controlplane.broker.StreamPlace;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -22,8 +25,6 @@ import java.util.Optional;
 @ApplicationScoped
 class DeadLetterSetups {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-    private static final String DEFAULT_STREAM = "DEAD_LETTERS";
-    private static final String DEFAULT_PREFIX = "dead.";
     private static final long DEFAULT_DELIVERIES = 5;
 
     private final DeadLetterPlaces places;
@@ -31,18 +32,22 @@ class DeadLetterSetups {
     private final StreamAccess access;
     private final StreamSetup streams;
     private final JetStream jetStream;
+    private final AccountAccess accounts;
+    private final Regions regions;
 
     DeadLetterSetups(
             DeadLetterPlaces places,
             Consumers consumers,
             StreamAccess access,
             StreamSetup streams,
-            JetStream jetStream) {
+            JetStream jetStream, AccountAccess accounts, Regions regions) {
         this.places = places;
         this.consumers = consumers;
         this.access = access;
         this.streams = streams;
         this.jetStream = jetStream;
+        this.accounts = accounts;
+        this.regions = regions;
     }
 
     private record Target(String stream, boolean created) {}
@@ -50,10 +55,11 @@ class DeadLetterSetups {
     DeadLetterActionResource.DeadLetterSetupResult run(
             String account, JsonNode consumer, DeadLetterActionResource.DeadLetterSetup form, boolean dryRun) {
         String origin = consumer.path("stream_name").asText();
+        DeadLetterDefaults defaults = defaults(account, origin);
         String subject = Optional.ofNullable(form.subject())
                 .or(() -> ConsumerMetadata.deadLetterSubject(consumer))
                 .orElseGet(() ->
-                        DEFAULT_PREFIX + origin + "." + consumer.path("name").asText());
+                        defaults.prefix() + origin + "." + consumer.path("name").asText());
         Publishing.requireLiteral("subject", subject);
         ObjectNode patch = NODES.objectNode()
                 .put(ConsumerMetadata.DEAD_LETTER_SUBJECT, subject)
@@ -62,12 +68,37 @@ class DeadLetterSetups {
                         form.maxDeliver() == null ? deliveries(consumer.path("config")) : form.maxDeliver());
         // The broker checks the consumer first, so that a refusal leaves no stream behind.
         JsonNode planned = consumers.tryUpdate(account, consumer, patch).path("consumer");
-        Target target = target(account, origin, subject, form, dryRun);
+        Target target = target(account, origin, defaults, subject, form, dryRun);
         return new DeadLetterActionResource.DeadLetterSetupResult(
                 subject,
                 target.stream(),
                 target.created(),
                 dryRun ? planned : consumers.update(account, consumer, patch));
+    }
+
+    private DeadLetterDefaults defaults(String account, String origin) {
+        if (!regions.several()) {
+            return DeadLetterDefaults.PLAIN;
+        }
+        String home = accounts.require(account, Permission.CONSUMERS_WRITE, (_, row) -> regions.home(row.homeRegion).name());
+        return DeadLetterDefaults.of(
+                regionOf(account, origin).orElse(home), home, () -> plainIsElsewhere(account, home));
+    }
+
+    /** A stream that cannot be reached may be in a former home that is lost. The region's own names are safe then. */
+    private boolean plainIsElsewhere(String account, String home) {
+        try {
+            return !regionOf(account, DeadLetterDefaults.PLAIN.stream()).orElse(home).equals(home);
+        } catch (ProblemException refused) {
+            if (refused.code() == ErrorCode.UNAVAILABLE) {
+                return true;
+            }
+            throw refused;
+        }
+    }
+
+    private Optional<String> regionOf(String account, String stream) {
+        return JetStream.ifThere(() -> jetStream.streamAsKnown(account, stream)).flatMap(StreamPlace::region);
     }
 
     private static long deliveries(JsonNode config) {
@@ -80,6 +111,7 @@ class DeadLetterSetups {
     private Target target(
             String account,
             String origin,
+            DeadLetterDefaults defaults,
             String subject,
             DeadLetterActionResource.DeadLetterSetup form,
             boolean dryRun) {
@@ -87,7 +119,7 @@ class DeadLetterSetups {
                 .map(StreamAccess.Found::name)
                 .orElse(null);
         String name =
-                Objects.requireNonNullElse(form.deadLetterStream(), Objects.requireNonNullElse(holder, DEFAULT_STREAM));
+                Objects.requireNonNullElse(form.deadLetterStream(), Objects.requireNonNullElse(holder, defaults.stream()));
         if (!Names.isBrokerName(name)) {
             throw invalid(Names.BROKER_RULE);
         }
@@ -106,7 +138,7 @@ class DeadLetterSetups {
             streams.create(
                     account,
                     StreamKind.STREAM,
-                    config(account, origin, name, subject, form.maxBytes()),
+                    config(account, origin, defaults, name, subject, form.maxBytes()),
                     dryRun,
                     Optional.empty());
             return new Target(name, true);
@@ -121,10 +153,10 @@ class DeadLetterSetups {
     }
 
     /** A stream that drops nothing: when it is full, dead letters wait at their consumer. */
-    private ObjectNode config(String account, String origin, String name, String subject, Long maxBytes) {
-        String all = DEFAULT_PREFIX + ">";
-        boolean takesAll = name.equals(DEFAULT_STREAM)
-                && subject.startsWith(DEFAULT_PREFIX)
+    private ObjectNode config(String account, String origin, DeadLetterDefaults defaults, String name, String subject, Long maxBytes) {
+        String all = defaults.prefix() + ">";
+        boolean takesAll = name.equals(defaults.stream())
+                && subject.startsWith(defaults.prefix())
                 && jetStream.streamNames(account, all).isEmpty();
         ObjectNode config = NODES.objectNode()
                 .put("name", name)
@@ -133,6 +165,9 @@ class DeadLetterSetups {
                 .put("max_bytes", Objects.requireNonNullElse(maxBytes, -1L));
         config.putArray("subjects").add(takesAll ? all : subject);
         config.putObject("metadata").put(DeadLetterPlaces.MARK, "true");
+        if (defaults.region() != null) {
+            config.putObject("placement").put("cluster", defaults.region());
+        }
         int replicas =
                 jetStream.stream(account, origin).at("/config/num_replicas").asInt();
         return replicas > 1 ? config.put("num_replicas", replicas) : config;
