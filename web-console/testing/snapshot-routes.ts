@@ -1,9 +1,10 @@
-import type { Snapshot } from '../src/snapshots/api';
+import type { Schedule, Snapshot } from '../src/snapshots/api';
 import { type Answer, type Call, page } from './call';
 import { IDS, iso } from './ids';
 import type { TestingState } from './seed';
 
 const kept = new WeakMap<TestingState, Snapshot[]>();
+const schedules = new WeakMap<TestingState, Map<string, Schedule>>();
 
 function snapshot(state: TestingState, id: number, stream: string, description: string): Snapshot {
   const time = iso(state.now() - 3_600_000 / id);
@@ -13,6 +14,7 @@ function snapshot(state: TestingState, id: number, stream: string, description: 
     stream,
     description,
     include_consumers: true,
+    scheduled: false,
     state: 'ready',
     error: null,
     messages: '48210',
@@ -26,9 +28,35 @@ function snapshot(state: TestingState, id: number, stream: string, description: 
   };
 }
 
+/** A new schedule's first run has failed at once. */
+function scheduleAnswer(state: TestingState, call: Call, stream: string): Answer {
+  const all = schedules.get(state) ?? new Map<string, Schedule>();
+  schedules.set(state, all);
+  if (call.method === 'GET') return page([...all.values()]);
+  if (call.method === 'DELETE') {
+    all.delete(stream);
+    return [204, null];
+  }
+  all.set(stream, {
+    account_id: IDS.account,
+    stream,
+    every: '24h',
+    start_at: null,
+    keep: 1,
+    include_consumers: true,
+    next_at: iso(state.now() + 86_400_000),
+    last_snapshot: { ...snapshot(state, 9, stream, ''), scheduled: true, state: 'failed', error: 'There is no room.' },
+    created_at: iso(state.now()),
+    etag: '"1"',
+    ...call.body,
+  });
+  return [call.method === 'POST' ? 201 : 200, all.get(stream)];
+}
+
 /** An account with streams begins with one snapshot. All work ends at once. */
 export function snapshotAnswer(state: TestingState, call: Call): Answer | null {
   const [, kind, , part, id] = call.parts;
+  if (part === 'snapshot-schedules') return scheduleAnswer(state, call, id ?? String(call.body.stream));
   if (kind !== 'accounts' || part !== 'snapshots') return null;
   const all = kept.get(state) ?? (state.streams.size ? [snapshot(state, 1, 'ORDERS', 'Before the migration')] : []);
   kept.set(state, all);

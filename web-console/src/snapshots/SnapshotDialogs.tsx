@@ -3,12 +3,15 @@ import type { Stream } from '../api/types';
 import { curl } from '../lib/code-tabs';
 import { big, bytes, dateTime, plural } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
-import { nameProblem, subjectProblem } from '../lib/subject';
+import { nameProblem, subjectProblem, subjectsIn } from '../lib/subject';
+import { Button, buttonClass } from '../ui/Button';
 import { Code } from '../ui/Code';
+import { Dialog } from '../ui/Dialog';
 import { noteDone } from '../ui/done-notes';
 import { FormDialog } from '../ui/FormDialog';
 import { CheckField, More, TextField } from '../ui/FormFields';
-import { type RestoreRequest, type Snapshot, useDeleteSnapshot, useRestoreSnapshot, useTakeSnapshot } from './api';
+import { SubjectListHints } from '../ui/SubjectHint';
+import { bucketOf, contentUrl, type RestoreRequest, type Snapshot, useDeleteSnapshot, useRestoreSnapshot, useTakeSnapshot } from './api';
 
 const MAX_DESCRIPTION = 200;
 
@@ -27,7 +30,7 @@ function AsCall({ path, body }: { path: string; body: object }) {
 export function TakeDialog({ stream, onClose }: { stream: Stream; onClose: () => void }) {
   const take = useTakeSnapshot(stream.account_id);
   const form = useForm({
-    initialValues: { description: '', consumers: true },
+    initialValues: { description: '', consumers: !bucketOf(stream.name) },
     validate: {
       description: (text) => (text.trim().length > MAX_DESCRIPTION ? `At most ${MAX_DESCRIPTION} characters.` : null),
     },
@@ -60,8 +63,6 @@ export function TakeDialog({ stream, onClose }: { stream: Stream; onClose: () =>
   );
 }
 
-const subjectsIn = (text: string) => text.split(/[\s,]+/).filter(Boolean);
-
 interface Props {
   snapshot: Snapshot;
   onClose: () => void;
@@ -70,34 +71,44 @@ interface Props {
 export function RestoreDialog({ snapshot, onClose }: Props) {
   const { zone } = usePrefs();
   const restore = useRestoreSnapshot(snapshot);
+  const bucket = bucketOf(snapshot.stream);
   const form = useForm({
-    initialValues: { name: `${snapshot.stream}_RESTORED`, subjects: '', keep: false },
+    initialValues: { asBucket: !!bucket, name: `${bucket ?? snapshot.stream}_RESTORED`, subjects: '', keep: false },
     validate: {
-      name: nameProblem,
-      subjects: (text) => subjectsIn(text).map(subjectProblem).find(Boolean) ?? null,
+      name: (name, values) => (values.asBucket ? null : nameProblem(name)),
+      subjects: (text, values) => (values.asBucket ? null : (subjectsIn(text).map(subjectProblem).find(Boolean) ?? null)),
     },
   });
-  const { name, keep } = form.values;
+  const { asBucket, name, keep } = form.values;
   const subjects = subjectsIn(form.values.subjects);
-  const request: RestoreRequest = {
+  const request: RestoreRequest = asBucket ? { name: snapshot.stream } : {
     name,
     ...(subjects.length ? { subjects } : {}),
     ...(keep ? { keep_settings: true } : {}),
   };
   const done = () => {
-    noteDone(`Restore as ${name} started.`);
+    noteDone(`Restore as ${request.name} started.`);
     onClose();
   };
   return (
     <FormDialog
       opened
       onClose={onClose}
-      title="Restore as a new stream"
+      title={asBucket ? 'Restore the bucket' : 'Restore as a new stream'}
       lead={`${plural(big(snapshot.messages), 'message')} and ${plural(snapshot.consumers, 'consumer')} of ${snapshot.stream}, from ${dateTime(snapshot.taken_at ?? snapshot.created_at, zone)}. No existing stream changes.`}
       act="Restore snapshot"
       call={restore.call}
       onSubmit={form.onSubmit(() => restore.mutate(request, { onSuccess: done }))}
     >
+      {bucket ? (
+        <CheckField
+          checked={asBucket}
+          onChange={(on) => form.setFieldValue('asBucket', on)}
+          text={`Restore as the bucket ${bucket}`}
+          help="The bucket must be deleted for good first. Untick this to read the old contents in a plain stream beside it."
+        />
+      ) : null}
+      {asBucket ? null : (<>
       <TextField form={form} path="name" label="Name of the new stream" mono />
       <TextField
         form={form}
@@ -108,14 +119,40 @@ export function RestoreDialog({ snapshot, onClose }: Props) {
         placeholder={keep ? 'The former subjects' : name}
         help="Separate them with commas. The restored messages keep their own subjects."
       />
+      <SubjectListHints subjects={subjects} onChange={(meant) => form.setFieldValue('subjects', meant.join(', '))} />
       <CheckField
         checked={keep}
         onChange={(on) => form.setFieldValue('keep', on)}
         text="Keep all settings, to replace a lost stream"
         help="Otherwise it gets no age limit, mirror, sources, republishing or schedules."
       />
+      </>)}
       <AsCall path={`/v1/accounts/${snapshot.account_id}/snapshots/${snapshot.id}/actions/restore`} body={request} />
     </FormDialog>
+  );
+}
+
+export function DownloadDialog({ snapshot, onClose }: Props) {
+  return (
+    <Dialog
+      opened
+      onClose={onClose}
+      title="Download snapshot"
+      lead={`A ZIP file of about ${bytes(snapshot.stored_bytes)} with all messages of ${snapshot.stream}, not encrypted. The download is recorded in the audit log.`}
+      foot={
+        <>
+          <a className={buttonClass({ look: 'primary' })} href={contentUrl(snapshot)} download>
+            Download ZIP file
+          </a>
+          <Button look="ghost" onClick={onClose}>
+            Close
+          </Button>
+        </>
+      }
+    >
+      <p className="small">Restore it with the NATS CLI, here or on nats-server 2.15 or later:</p>
+      <Code language="shell" label="Commands that restore the file" text={'unzip FILE.zip -d snapshot\nnats backup restore stream snapshot'} />
+    </Dialog>
   );
 }
 

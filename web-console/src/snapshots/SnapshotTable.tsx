@@ -7,9 +7,11 @@ import { Button } from '../ui/Button';
 import { type Column, DataTable } from '../ui/DataTable';
 import { StateMark } from '../ui/StateMark';
 import type { Snapshot } from './api';
-import { DeleteDialog, RestoreDialog } from './SnapshotDialogs';
+import { DeleteDialog, DownloadDialog, RestoreDialog } from './SnapshotDialogs';
 
 const RESTORING = 'It is being restored.';
+
+type Act = 'download' | 'restore' | 'delete';
 
 interface Props {
   caption: string;
@@ -19,7 +21,7 @@ interface Props {
 
 export function SnapshotTable({ caption, rows, withStream }: Props) {
   const { zone } = usePrefs();
-  const [dialog, setDialog] = useState<{ kind: 'restore' | 'delete'; snapshot: Snapshot } | null>(null);
+  const [dialog, setDialog] = useState<{ kind: Act; snapshot: Snapshot } | null>(null);
   const time = (row: Snapshot) => dateTime(row.taken_at ?? row.created_at, zone);
   const columns: Column<Snapshot>[] = [
     {
@@ -29,6 +31,7 @@ export function SnapshotTable({ caption, rows, withStream }: Props) {
         <div className="two-lines">
           {withStream ? <span className="mono break wrap-words">{row.stream}</span> : null}
           <span className="wrap-words">{time(row)}</span>
+          {row.scheduled ? <span className="tiny ink3">Scheduled</span> : null}
           {row.description ? <span className="tiny ink3 break wrap-words">{row.description}</span> : null}
           <div className="only-phone">
             <State snapshot={row} />
@@ -54,6 +57,7 @@ export function SnapshotTable({ caption, rows, withStream }: Props) {
   return (
     <>
       <DataTable caption={caption} columns={columns} rows={rows} rowId={(row) => row.id} />
+      {dialog?.kind === 'download' ? <DownloadDialog snapshot={dialog.snapshot} onClose={close} /> : null}
       {dialog?.kind === 'restore' ? <RestoreDialog snapshot={dialog.snapshot} onClose={close} /> : null}
       {dialog?.kind === 'delete' ? <DeleteDialog snapshot={dialog.snapshot} onClose={close} /> : null}
     </>
@@ -63,16 +67,20 @@ export function SnapshotTable({ caption, rows, withStream }: Props) {
 interface ActionProps {
   snapshot: Snapshot;
   time: string;
-  onChoose: (kind: 'restore' | 'delete') => void;
+  onChoose: (kind: Act) => void;
 }
 
 function Actions({ snapshot, time, onChoose }: ActionProps) {
   const denied = useDenied('streams:write');
   const noConsumers = useDenied('consumers:write');
+  const noPayloads = useDenied('messages:read');
   const busy = snapshot.restore?.state === 'running' ? RESTORING : null;
-  const notReady = snapshot.state === 'ready' ? null : 'Only a snapshot that is ready can be restored.';
+  const notReady = snapshot.state === 'ready' ? null : 'The snapshot is not ready.';
   return (
     <span className="line row-actions">
+      <Button size="compact" aria-label={`Download the snapshot of ${time}`} blocked={noPayloads ?? notReady} onClick={() => onChoose('download')}>
+        Download
+      </Button>
       <Button
         size="compact"
         aria-label={`Restore the snapshot of ${time}`}

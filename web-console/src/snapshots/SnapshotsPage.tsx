@@ -4,6 +4,7 @@ import { Listing } from '../ui/Listing';
 import { PageHead } from '../ui/Page';
 import { Empty } from '../ui/states';
 import { useSnapshots } from './api';
+import { Schedules } from './Schedules';
 import { SnapshotTable } from './SnapshotTable';
 
 /** All snapshots of the account, also those whose stream is gone. */
@@ -24,6 +25,7 @@ export function SnapshotsPage() {
           ) : null
         }
       />
+      <Schedules account={account} />
       <Listing
         query={snapshots}
         what="snapshots"
@@ -31,7 +33,7 @@ export function SnapshotsPage() {
         empty={
           <Empty title="No snapshot yet">
             <p className="ink2">
-              Open a stream and take one on its Snapshots tab. It stays when the stream is deleted.
+              Open a stream or bucket and choose Snapshots to take or schedule one. It stays when its origin is deleted.
             </p>
           </Empty>
         }

@@ -6,6 +6,7 @@ import { ALERT_RULE, NOTIFICATION_CHANNEL } from './alerts';
 import { BILLING_PROFILE, BUDGET, SUBSCRIPTION } from './billing';
 import { EDGE_SITE } from './edge';
 import { block, Expression, quoted } from './hcl';
+import { SNAPSHOT_SCHEDULE } from './snapshots';
 import { CONSUMER, KV_BUCKET, KV_ENTRY, OBJECT_BUCKET, STREAM, STREAM_SHARE } from './streams';
 import type { Attribute } from './attributes';
 
@@ -61,6 +62,7 @@ const KINDS = {
     shape: (object) => (object.encoding === 'base64' ? { ...object, value: `base64:${object.value}` } : object),
   },
   object_bucket: { attributes: OBJECT_BUCKET, label: name, importId: (object) => path(object.account_id, object.name) },
+  snapshot_schedule: { attributes: SNAPSHOT_SCHEDULE, label: (object) => String(object.stream), importId: (object) => path(object.account_id, object.stream) },
   edge_site: { attributes: EDGE_SITE, label: (object) => String(object.domain), importId: id },
   export: { attributes: EXPORT, label: name, importId: id },
   share: { attributes: SHARE, label: (object) => `share_${String(object.target_account_id ?? object.target_public_key).slice(-6)}`, importId: id, shape: (object) => oneTarget(object, 'target_account_id', 'target_public_key') },

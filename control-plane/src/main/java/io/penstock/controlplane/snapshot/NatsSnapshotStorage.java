@@ -1,5 +1,6 @@
 package io.penstock.controlplane.snapshot;
 
+import java.util.concurrent.atomic.AtomicLong;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -199,10 +200,7 @@ class NatsSnapshotStorage implements SnapshotStorage {
         if (done) {
             return;
         }
-        long chunks = JetStream.ifThere(() -> api(place).stream(place.account(), storeName(place)))
-                .orElseThrow(NatsSnapshotStorage::damaged)
-                .at("/state/last_seq")
-                .asLong();
+        Archive archive = open(place, secrets);
         ObjectNode request = json.createObjectNode().set("config", config);
         request.putObject("state");
         broker.release(place.account());
@@ -211,41 +209,52 @@ class NatsSnapshotStorage implements SnapshotStorage {
                     .call(place.account(), "STREAM.RESTORE." + name, request)
                     .path("deliver_subject")
                     .asText();
-            Cipher cipher = cipher(HexFormat.of().parseHex(secrets.key()));
-            if (!send(connection, subject, place, chunks, cipher, progress).equals(secrets.digest())) {
-                // Without the last, empty chunk the node drops what it got.
-                throw damaged();
-            }
+            // A damaged archive fails here. Without the last, empty chunk the node drops what it got.
+            send(connection, subject, archive, progress);
             ask(connection, subject, new byte[0], LONGEST_LOAD);
             return null;
         });
     }
 
-    /** Answers the digest of what was sent. */
-    private String send(
-            Connection connection, String subject, Place place, long chunks, Cipher cipher, LongConsumer progress) {
-        MessageDigest digest = sha256();
+    private void send(Connection connection, String subject, Archive archive, LongConsumer progress) {
         int most = chunkBytes(connection);
-        long sent = 0;
-        for (long sequence = 1; sequence <= chunks; sequence++) {
-            JsonNode message = api(place)
-                    .message(
-                            place.account(),
-                            storeName(place),
-                            json.createObjectNode().put("seq", sequence))
-                    .orElseThrow(NatsSnapshotStorage::damaged);
-            byte[] chunk = cipher.update(
-                    Base64.getDecoder().decode(message.path("data").asText()));
-            digest.update(chunk);
+        AtomicLong sent = new AtomicLong();
+        archive.transferTo(chunk -> {
             // The account's payload limit may be lower than when the snapshot was taken.
             for (int from = 0; from < chunk.length; from += most) {
                 byte[] piece = Arrays.copyOfRange(chunk, from, Math.min(chunk.length, from + most));
                 ask(connection, subject, piece, Duration.ofSeconds(15));
             }
-            sent += chunk.length;
-            progress.accept(sent);
-        }
-        return HexFormat.of().formatHex(digest.digest());
+            progress.accept(sent.addAndGet(chunk.length));
+        });
+    }
+
+    @Override
+    public Archive open(Place place, Secrets secrets) {
+        long count = JetStream.ifThere(() -> api(place).stream(place.account(), storeName(place)))
+                .orElseThrow(NatsSnapshotStorage::damaged)
+                .at("/state/last_seq")
+                .asLong();
+        return chunks -> {
+            Cipher cipher = cipher(HexFormat.of().parseHex(secrets.key()));
+            MessageDigest digest = sha256();
+            for (long sequence = 1; sequence <= count; sequence++) {
+                byte[] chunk = cipher.update(storedChunk(place, sequence));
+                digest.update(chunk);
+                chunks.accept(chunk);
+            }
+            if (!HexFormat.of().formatHex(digest.digest()).equals(secrets.digest())) {
+                throw damaged();
+            }
+        };
+    }
+
+    /** An unanswered request is repeated, so that a long transfer outlasts a change of leader. */
+    private byte[] storedChunk(Place place, long sequence) {
+        ObjectNode query = json.createObjectNode().put("seq", sequence);
+        JsonNode answer = JetStream.ifThere(() -> api(place).ensure(place.account(), "STREAM.MSG.GET." + storeName(place), query))
+                .orElseThrow(NatsSnapshotStorage::damaged);
+        return Base64.getDecoder().decode(answer.at("/message/data").asText());
     }
 
     private void ask(Connection connection, String subject, byte[] chunk, Duration patience) {

@@ -27,31 +27,47 @@ final class RestoreForm {
 
     private RestoreForm() {}
 
-    /** A bucket's messages carry the bucket's name in their subjects, so they are of no use under another name. */
-    static void requirePlainStream(String field, String name) {
+    static void requireStreamName(String field, String name) {
         if (!Names.isBrokerName(name)) {
-            throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, "pattern", Names.BROKER_RULE);
+            throw invalid(field, "pattern", Names.BROKER_RULE);
         }
-        if (StreamKind.of(name) != StreamKind.STREAM || StreamKind.storesSnapshot(name)) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED,
-                    field,
-                    "reserved",
-                    "snapshots are for streams; this is the name of a bucket's or a snapshot's stream");
+        if (StreamKind.storesSnapshot(name)) {
+            throw invalid(field, "reserved", "this is the name of a stream that stores a snapshot");
         }
     }
 
-    /** Without {@code keep_settings} the stream is a quiet copy that can stand beside its origin. */
+    /** A bucket's messages carry its name in their subjects, so clients would find nothing in a bucket of another name. */
+    private static void requireSameBucket(String origin, SnapshotResource.SnapshotRestoreRequest form) {
+        if (!form.name().equals(origin)) {
+            throw invalid(
+                    "name",
+                    "reserved",
+                    "a bucket can only be restored from its own snapshot; use " + origin + ", or a name without KV_ and OBJ_");
+        }
+        if (form.subjects() != null) {
+            throw invalid("subjects", "bucket", "a bucket keeps its subjects; leave this out");
+        }
+        if (Boolean.FALSE.equals(form.keepSettings())) {
+            throw invalid("keep_settings", "bucket", "a bucket keeps its settings; leave this out");
+        }
+    }
+
+    private static ProblemException invalid(String field, String rule, String reason) {
+        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, rule, reason);
+    }
+
+    /** Without {@code keep_settings} a plain stream is a quiet copy that can stand beside its origin. */
     static ObjectNode config(String snapshot, ObjectNode taken, SnapshotResource.SnapshotRestoreRequest form) {
-        requirePlainStream("name", form.name());
+        requireStreamName("name", form.name());
         ObjectNode config = taken.deepCopy().put("name", form.name());
-        if (!Boolean.TRUE.equals(form.keepSettings())) {
+        if (StreamKind.of(form.name()) != StreamKind.STREAM) {
+            requireSameBucket(taken.path("name").asText(), form);
+        } else if (!Boolean.TRUE.equals(form.keepSettings())) {
             config.remove(ACTIVE);
         }
         if (form.subjects() != null) {
             if (form.subjects().stream().anyMatch(subject -> subject == null || !SubjectPatterns.isPattern(subject))) {
-                throw ProblemException.invalidField(
-                        ErrorCode.VALIDATION_FAILED, "subjects", "pattern", "subjects such as orders.copy.>");
+                throw invalid("subjects", "pattern", "subjects such as orders.copy.>");
             }
             form.subjects().forEach(config.putArray("subjects")::add);
         }

@@ -41,6 +41,7 @@ class SnapshotEntity {
     String stream;
     String region;
     String description;
+    boolean scheduled;
 
     @Column(name = "with_consumers")
     boolean withConsumers;
@@ -83,6 +84,19 @@ class SnapshotEntity {
 
     @Column(name = "taken_at")
     Instant takenAt;
+
+    SnapshotStorage.Place place() {
+        return new SnapshotStorage.Place(accountId, region, id);
+    }
+
+    SnapshotStorage.Secrets secrets() {
+        return new SnapshotStorage.Secrets(dataKey, digest);
+    }
+
+    /** Whether the whole archive is stored. */
+    boolean isTaken() {
+        return state == State.READY || state == State.RESTORING;
+    }
 
     String path() {
         return collection(accountId) + id;

@@ -45,9 +45,12 @@ class SnapshotJobs implements DueHandler {
 
     private static final int MAX_PAUSES = 60;
 
+    private static final Duration MAX_TURN_PAUSE = Duration.ofMinutes(5);
+
     private final Tenancy tenancy;
     private final SnapshotRows rows;
     private final SnapshotStorage storage;
+    private final ScheduledRuns runs;
     private final DueTasks tasks;
     private final Audit audit;
     private final Clock clock;
@@ -58,10 +61,11 @@ class SnapshotJobs implements DueHandler {
     private interface Ending extends BiConsumer<Scope, SnapshotEntity> {}
 
     SnapshotJobs(
-            Tenancy tenancy, SnapshotRows rows, SnapshotStorage storage, DueTasks tasks, Audit audit, Clock clock) {
+            Tenancy tenancy, SnapshotRows rows, SnapshotStorage storage, ScheduledRuns runs, DueTasks tasks, Audit audit, Clock clock) {
         this.tenancy = tenancy;
         this.rows = rows;
         this.storage = storage;
+        this.runs = runs;
         this.tasks = tasks;
         this.audit = audit;
         this.clock = clock;
@@ -98,7 +102,7 @@ class SnapshotJobs implements DueHandler {
             return Optional.empty();
         }
         Instant now = clock.instant();
-        tasks.add(scope, KIND, id, row.accountId, now.plus(TICK));
+        tasks.add(scope, KIND, id, row.accountId, now.plus(turnPause(row, now)));
         if (!slot || rows.anyLeased(scope, now)) {
             return Optional.empty();
         }
@@ -106,6 +110,15 @@ class SnapshotJobs implements DueHandler {
         row.leaseHolder = UUID.randomUUID().toString();
         row.leaseUntil = now.plus(LEASE);
         return Optional.of(row);
+    }
+
+    /** Many schedules can fall due at once. Their snapshots ask less often as they wait, which leaves room for other due tasks. */
+    private static Duration turnPause(SnapshotEntity row, Instant now) {
+        if (!row.scheduled || row.state != State.CREATING) {
+            return TICK;
+        }
+        long waited = Duration.between(row.createdAt, now).toSeconds();
+        return Duration.ofSeconds(Math.clamp(waited / 10, TICK.toSeconds(), MAX_TURN_PAUSE.toSeconds()));
     }
 
     /** Renews the lease while the work runs on another thread, and stops the work once it is no longer wanted. */
@@ -157,6 +170,7 @@ class SnapshotJobs implements DueHandler {
 
     private void end(SnapshotEntity job, Ending ending) {
         tenancy.runAs(job.orgId, scope -> {
+            rows.lockOrganization(scope);
             held(scope, job).ifPresent(row -> {
                 row.leaseHolder = null;
                 row.leaseUntil = null;
@@ -169,16 +183,15 @@ class SnapshotJobs implements DueHandler {
     }
 
     private Ending attempt(SnapshotEntity job, AtomicLong progress) {
-        SnapshotStorage.Place place = new SnapshotStorage.Place(job.accountId, job.region, job.id);
         try {
             if (job.state == State.DELETING) {
-                storage.delete(place);
+                storage.delete(job.place());
                 return (_, row) -> rows.remove(row);
             }
             if (job.attempts > MAX_ATTEMPTS) {
-                return failed(job, place, "It was interrupted " + MAX_ATTEMPTS + " times.");
+                return failed(job, "It was interrupted " + MAX_ATTEMPTS + " times.");
             }
-            return job.state == State.CREATING ? take(job, place, progress) : restore(job, place, progress);
+            return job.state == State.CREATING ? take(job, progress) : restore(job, progress);
         } catch (ProblemException refused) {
             boolean mayPass = refused.code().status() >= 500 && job.attempts < MAX_ATTEMPTS;
             if (job.state == State.DELETING || mayPass) {
@@ -186,15 +199,21 @@ class SnapshotJobs implements DueHandler {
                 Instant again = clock.instant().plus(RETRY_PAUSE.multipliedBy(Math.min(job.attempts, MAX_PAUSES)));
                 return (scope, row) -> tasks.add(scope, KIND, row.id, row.accountId, again);
             }
-            return failed(job, place, refused.getMessage());
+            return failed(job, refused.getMessage());
         }
     }
 
-    private Ending take(SnapshotEntity job, SnapshotStorage.Place place, AtomicLong progress) {
+    private Ending take(SnapshotEntity job, AtomicLong progress) {
+        if (job.scheduled) {
+            job.region = runs.checkedRegion(job);
+            if (!whileHeld(job, (_, row) -> row.region = job.region)) {
+                return (_, _) -> {};
+            }
+        }
         Instant began = clock.instant();
         SnapshotStorage.Taken taken =
-                storage.take(place, SnapshotEntity.parse(job.config), job.withConsumers, progress::set);
-        return (_, row) -> {
+                storage.take(job.place(), SnapshotEntity.parse(job.config), job.withConsumers, progress::set);
+        return (scope, row) -> {
             row.state = State.READY;
             row.takenAt = began;
             row.config = taken.config().toString();
@@ -204,14 +223,15 @@ class SnapshotJobs implements DueHandler {
             row.storedBytes = taken.storedBytes();
             row.dataKey = taken.secrets().key();
             row.digest = taken.secrets().digest();
+            runs.deleteSurplus(scope, row);
         };
     }
 
-    private Ending restore(SnapshotEntity job, SnapshotStorage.Place place, AtomicLong progress) {
+    private Ending restore(SnapshotEntity job, AtomicLong progress) {
         storage.restore(
-                place,
+                job.place(),
                 SnapshotEntity.parse(job.restoreConfig),
-                new SnapshotStorage.Secrets(job.dataKey, job.digest),
+                job.secrets(),
                 progress::set);
         return (_, row) -> {
             row.state = State.READY;
@@ -219,12 +239,12 @@ class SnapshotJobs implements DueHandler {
         };
     }
 
-    private Ending failed(SnapshotEntity job, SnapshotStorage.Place place, String reason) {
+    private Ending failed(SnapshotEntity job, String reason) {
         boolean creating = job.state == State.CREATING;
         // The stream may belong to a later attempt if this one has lost its lease.
         if (creating && whileHeld(job, (_, row) -> renew(row, 0))) {
             try {
-                storage.delete(place);
+                storage.delete(job.place());
             } catch (ProblemException left) {
                 LOG.warnf("the data of failed snapshot %s stays until it is deleted: %s", job.id, left.getMessage());
             }

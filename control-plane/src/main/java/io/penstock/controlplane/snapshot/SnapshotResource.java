@@ -71,6 +71,7 @@ public class SnapshotResource {
             String stream,
             String description,
             boolean includeConsumers,
+            boolean scheduled,
             String state,
             String error,
             String messages,
@@ -125,7 +126,7 @@ public class SnapshotResource {
     public Response create(@PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, byte[] body) {
         StreamSnapshotCreate form = bodies.read(body, StreamSnapshotCreate.class);
         access.require(account, Permission.STREAMS_WRITE);
-        RestoreForm.requirePlainStream("stream", form.stream());
+        RestoreForm.requireStreamName("stream", form.stream());
         StreamAccess.Found found = streams.find(account, form.stream(), Permission.STREAMS_WRITE);
         return commands.create(
                 account,

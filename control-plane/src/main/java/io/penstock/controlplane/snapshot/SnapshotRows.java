@@ -10,7 +10,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Snapshots in the database. Runs in its caller's transaction. */
+/** Snapshots and their schedules in the database. Runs in its caller's transaction. */
 @ApplicationScoped
 class SnapshotRows {
     private final EntityManager database;
@@ -62,8 +62,44 @@ class SnapshotRows {
                 > 0;
     }
 
+    /** What schedules took of this stream, newest first and locked until the transaction ends. */
+    List<SnapshotEntity> lockScheduled(SnapshotScheduleEntity schedule) {
+        return database.createQuery(
+                        "from SnapshotEntity where orgId = ?1 and accountId = ?2 and stream = ?3 and scheduled = true"
+                                + " and state <> ?4 order by id desc",
+                        SnapshotEntity.class)
+                .setParameter(1, schedule.orgId)
+                .setParameter(2, schedule.accountId)
+                .setParameter(3, schedule.stream)
+                .setParameter(4, SnapshotEntity.State.DELETING)
+                .setLockMode(LockModeType.PESSIMISTIC_WRITE)
+                .getResultList();
+    }
+
+    List<SnapshotScheduleEntity> schedules(Scope scope, String account) {
+        return database.createQuery(
+                        "from SnapshotScheduleEntity where orgId = ?1 and accountId = ?2", SnapshotScheduleEntity.class)
+                .setParameter(1, scope.orgId())
+                .setParameter(2, account)
+                .getResultList();
+    }
+
+    /** Take {@link #lockOrganization} first to change the schedule. */
+    Optional<SnapshotScheduleEntity> schedule(Scope scope, String id) {
+        return Optional.ofNullable(database.find(SnapshotScheduleEntity.class, id))
+                .filter(row -> row.orgId.equals(scope.orgId()));
+    }
+
+    void add(SnapshotScheduleEntity row) {
+        database.persist(row);
+    }
+
     void add(SnapshotEntity row) {
         database.persist(row);
+    }
+
+    void remove(SnapshotScheduleEntity row) {
+        database.remove(row);
     }
 
     void remove(SnapshotEntity row) {

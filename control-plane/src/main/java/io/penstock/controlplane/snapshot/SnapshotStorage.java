@@ -1,5 +1,6 @@
 package io.penstock.controlplane.snapshot;
 
+import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.function.LongConsumer;
@@ -28,7 +29,7 @@ public interface SnapshotStorage {
     /**
      * Replaces what an earlier attempt stored.
      *
-     * @param config the stream's, for its name and replicas
+     * @param config the stream's, for its name
      * @param progress hears how many bytes are stored
      */
     Taken take(Place place, JsonNode config, boolean withConsumers, LongConsumer progress);
@@ -39,6 +40,15 @@ public interface SnapshotStorage {
      * @param progress hears how many bytes are sent
      */
     void restore(Place place, ObjectNode config, Secrets secrets, LongConsumer progress);
+
+    /** A stored archive. */
+    interface Archive {
+        /** Hands over one decrypted chunk at a time, and fails after the last one unless the digest matches. */
+        void transferTo(Consumer<byte[]> chunks);
+    }
+
+    /** Fails if the archive is gone or cannot be reached. */
+    Archive open(Place place, Secrets secrets);
 
     void delete(Place place);
 }

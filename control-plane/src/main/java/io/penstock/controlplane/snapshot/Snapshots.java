@@ -1,5 +1,7 @@
 package io.penstock.controlplane.snapshot;
 
+import io.penstock.controlplane.stream.StreamKind;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.broker.JetStream;
@@ -28,6 +30,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 /** The changes that a tenant asks for. Each only changes the row and queues the work. */
 @ApplicationScoped
 class Snapshots {
+    /** Snapshots that a schedule took are counted apart. */
     static final int MAX_PER_ACCOUNT = 20;
 
     private final SnapshotRows rows;
@@ -59,7 +62,7 @@ class Snapshots {
         this.maxStreamBytes = maxStreamBytes;
     }
 
-    Outcome<StreamSnapshot> create(Scope scope, StreamAccess.Found stream, StreamSnapshotCreate form) {
+    void requireSmallEnough(StreamAccess.Found stream) {
         long bytes = stream.info().at("/state/bytes").asLong();
         if (bytes > maxStreamBytes) {
             throw ProblemException.of(
@@ -68,29 +71,62 @@ class Snapshots {
                                     + ". Use nats stream backup, or a mirror.")
                     .param("limit", maxStreamBytes);
         }
+    }
+
+    /** Null where the service has one region. */
+    String regionOf(StreamAccess.Found stream) {
+        return regions.several() ? StreamPlace.region(stream.info()).orElse(null) : null;
+    }
+
+    /** A bucket's consumers are mostly the watches of connected clients, so they are left out by default. */
+    static boolean withConsumers(String stream, Boolean asked) {
+        return asked == null ? StreamKind.of(stream) == StreamKind.STREAM : asked;
+    }
+
+    Outcome<StreamSnapshot> create(Scope scope, StreamAccess.Found stream, StreamSnapshotCreate form) {
+        requireSmallEnough(stream);
         rows.lockOrganization(scope);
-        if (rows.of(scope, stream.account()).size() >= MAX_PER_ACCOUNT) {
+        if (rows.of(scope, stream.account()).stream().filter(row -> !row.scheduled).count() >= MAX_PER_ACCOUNT) {
             throw ProblemException.of(
                             ErrorCode.STATE_CONFLICT,
-                            "An account keeps at most " + MAX_PER_ACCOUNT + " snapshots. Delete one first.")
+                            "An account keeps at most " + MAX_PER_ACCOUNT + " snapshots besides the scheduled ones. Delete one first.")
                     .param("limit", MAX_PER_ACCOUNT);
         }
+        SnapshotEntity row = draft(scope, stream.account(), stream.name());
+        row.region = regionOf(stream);
+        row.description = Objects.requireNonNullElse(form.description(), "");
+        row.withConsumers = withConsumers(row.stream, form.includeConsumers());
+        row.messages = stream.info().at("/state/messages").asLong();
+        row.streamBytes = stream.info().at("/state/bytes").asLong();
+        start(scope, row);
+        return Outcome.created(view(row));
+    }
+
+    /** A row that is not stored yet. */
+    SnapshotEntity draft(Scope scope, String account, String stream) {
         SnapshotEntity row = new SnapshotEntity();
         row.id = ids.next("snap");
         row.orgId = scope.orgId();
-        row.accountId = stream.account();
-        row.stream = stream.name();
-        row.region = regions.several() ? StreamPlace.region(stream.info()).orElse(null) : null;
-        row.description = Objects.requireNonNullElse(form.description(), "");
-        row.withConsumers = !Boolean.FALSE.equals(form.includeConsumers());
-        row.config = stream.info().path("config").toString();
-        row.messages = stream.info().at("/state/messages").asLong();
-        row.streamBytes = bytes;
+        row.accountId = account;
+        row.stream = stream;
+        row.description = "";
+        row.config = JsonNodeFactory.instance.objectNode().put("name", stream).toString();
         row.createdAt = clock.instant();
-        queue(scope, row, State.CREATING);
-        rows.add(row);
-        audit.success(scope, "snapshot.created", row.path(), Map.of("stream", row.stream));
-        return Outcome.created(view(row));
+        return row;
+    }
+
+    void start(Scope scope, SnapshotEntity draft) {
+        queue(scope, draft, State.CREATING);
+        rows.add(draft);
+        audit.success(scope, "snapshot.created", draft.path(), Map.of("stream", draft.stream));
+    }
+
+    /** Stores a snapshot that could not even start, so that the tenant sees why. */
+    void refuse(Scope scope, SnapshotEntity draft, String reason) {
+        draft.state = State.FAILED;
+        draft.error = reason;
+        rows.add(draft);
+        audit.failure(scope, "snapshot.created", draft.path(), Map.of("stream", draft.stream, "reason", reason));
     }
 
     Outcome<StreamSnapshot> delete(Scope scope, SnapshotEntity row) {
@@ -110,7 +146,10 @@ class Snapshots {
                 .isPresent()) {
             throw ProblemException.of(
                     ErrorCode.ALREADY_EXISTS,
-                    "The name is taken, perhaps by a deleted stream that can still be restored. Choose another one.");
+                    StreamKind.of(form.name()) != StreamKind.STREAM
+                            ? "The bucket exists, or is deleted and can still be restored. Delete it for good first,"
+                                    + " or restore the snapshot beside it as a plain stream."
+                            : "The name is taken, perhaps by a deleted stream that can still be restored. Choose another one.");
         }
         // Only a restore may make a stream that is sealed from the start.
         var _ = (row.region == null ? jetStream : jetStream.in(row.region))
@@ -168,6 +207,7 @@ class Snapshots {
                 row.stream,
                 row.description,
                 row.withConsumers,
+                row.scheduled,
                 state,
                 row.state == State.FAILED ? row.error : null,
                 Long.toString(row.messages),

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.stream;
 
+import io.penstock.controlplane.tenancy.Tenancy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.account.AccountAccess;
@@ -49,6 +50,9 @@ public class StreamAccess {
 
     @Inject
     AccountRegions regions;
+
+    @Inject
+    Tenancy tenancy;
 
     /** A living stream. */
     public record Found(String account, JsonNode info, boolean deletionProtection) {
@@ -108,6 +112,14 @@ public class StreamAccess {
                             + " ?region=NAME&permanent=true first.");
         }
         return found;
+    }
+
+    /** For background work, which has no caller whose rights count. Empty when the stream is gone or deleted. */
+    public Optional<Found> living(String orgId, String account, String stream) {
+        Optional<StreamRecord> record = tenancy.runAs(orgId, _ -> records.find(account, stream));
+        return JetStream.ifThere(() -> jetStream.stream(account, stream))
+                .filter(info -> record.isEmpty() || !record.get().deleted(info))
+                .map(info -> new Found(account, info, record.isPresent() && record.get().deletionProtection()));
     }
 
     private JetStream api(String account, String region, Permission permission) {

@@ -30,6 +30,7 @@ public class SnapshotSeeds implements MatrixSeeds {
             throw new IllegalStateException(e);
         }
         ids.put("snapshot", id);
+        owner.api().post(owner.accountPath() + "/snapshot-schedules", Map.of("stream", "S", "every", "24h", "keep", 1));
     }
 
     @Override
@@ -37,6 +38,8 @@ public class SnapshotSeeds implements MatrixSeeds {
         return switch (operationId) {
             case "createSnapshot" -> Optional.of(Map.of("stream", "S"));
             case "restoreSnapshot" -> Optional.of(Map.of("name", name));
+            case "createSnapshotSchedule" -> Optional.of(Map.of("stream", "OBJ_B", "every", "24h", "keep", 1));
+            case "updateSnapshotSchedule" -> Optional.of(Map.of("keep", 2));
             default -> Optional.empty();
         };
     }

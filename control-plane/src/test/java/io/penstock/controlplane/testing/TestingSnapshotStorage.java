@@ -22,5 +22,10 @@ public class TestingSnapshotStorage implements SnapshotStorage {
     public void restore(Place place, ObjectNode config, Secrets secrets, LongConsumer progress) {}
 
     @Override
+    public Archive open(Place place, Secrets secrets) {
+        return chunks -> chunks.accept(new byte[20]);
+    }
+
+    @Override
     public void delete(Place place) {}
 }
