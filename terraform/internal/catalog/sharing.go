@@ -1,6 +1,11 @@
 package catalog
 
 import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
 	"github.com/penstock/terraform-provider-penstock/internal/api"
 	"github.com/penstock/terraform-provider-penstock/internal/check"
 	"github.com/penstock/terraform-provider-penstock/internal/engine"
@@ -59,6 +64,7 @@ var Share = &engine.Kind{
 	Example:  "such as acme/prod/orders/order-events/shr_01J…",
 	Shape:    shapeShare,
 	Validate: validateShare,
+	Plan:     onlyOneWhenNew("target_account", "target_public_key"),
 	Attrs: append(append([]kind.Attr{
 		id("`shr_…`"),
 		{Name: "export", Field: "export_id", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, Check: check.ID("exp"), Doc: "Id of the export"},
@@ -82,6 +88,7 @@ var StreamShare = &engine.Kind{
 	Example:  "such as sshr_01J…",
 	Shape:    shapeShare,
 	Validate: validateShare,
+	Plan:     onlyOneWhenNew("target_account", "target_public_key"),
 	Attrs: append(append([]kind.Attr{
 		id("`sshr_…`"),
 		account(kind.Replaced, "share"),
@@ -121,6 +128,7 @@ var Import = &engine.Kind{
 	Example:  "such as acme/prod/billing/order-events",
 	Shape:    flattenSync,
 	Validate: validateImport,
+	Plan:     onlyOneWhenNew("remote_account", "remote_public_key", "share"),
 	Amend:    amendImport,
 	Attrs: append(append([]kind.Attr{
 		id("`imp_…`"),
@@ -149,24 +157,27 @@ func shapeShare(object api.Object) api.Object {
 	return with(object, "auto_accept", object["decided_at"] == object["created_at"])
 }
 
+// onlyOneWhenNew refuses a new object that names another account in several ways. An existing object has all of them in its state, so a
+// configuration that Terraform generates from it has them too. A changed one replaces the object, which is then planned as new.
+func onlyOneWhenNew(names ...string) func(context.Context, *engine.Env, *engine.PlanStep) error {
+	return func(_ context.Context, _ *engine.Env, step *engine.PlanStep) error {
+		set := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !known(step.Config, name) })
+		if step.State == nil && len(set) > 1 {
+			return fmt.Errorf("set only one of %s to make a new %s", strings.Join(set, " and "), step.Kind.TypeName())
+		}
+		return nil
+	}
+}
+
 func validateShare(config kind.Values) []engine.Fault {
 	if config["target_account"] == nil && config["target_public_key"] == nil {
 		return []engine.Fault{{Attr: "target_account", Text: "Set target_account, or target_public_key for another organisation."}}
-	}
-	if known(config, "target_account") && known(config, "target_public_key") {
-		return []engine.Fault{{Attr: "target_public_key", Text: "Set target_account or target_public_key, not both."}}
 	}
 	return nil
 }
 
 func validateImport(config kind.Values) []engine.Fault {
-	set := 0
-	for _, name := range []string{"remote_account", "remote_public_key", "share"} {
-		if config[name] != nil {
-			set++
-		}
-	}
-	if set != 1 {
+	if config["remote_account"] == nil && config["remote_public_key"] == nil && config["share"] == nil {
 		return []engine.Fault{{Attr: "remote_account", Text: "Set exactly one of remote_account, remote_public_key and share."}}
 	}
 	if config["share"] == nil && config["subject"] == nil {
