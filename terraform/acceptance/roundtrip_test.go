@@ -174,6 +174,12 @@ resource "penstock_import" "i" {
   subject        = "ask.>"
   local_subject  = "theirs.>"
 }
+resource "penstock_snapshot_schedule" "s" {
+  account = penstock_account.a.id
+  stream  = penstock_stream.plain.name
+  every   = "24h"
+  keep    = 7
+}
 resource "penstock_edge_site" "e" {
   account = penstock_account.b.id
   name    = "shop-7"

@@ -49,13 +49,13 @@ func (j *job) Invoke(ctx context.Context, req action.InvokeRequest, resp *action
 func snapshotStream() action.Action {
 	return &job{run: takeSnapshot, invocation: invocation{call: &call{
 		name: "snapshot_stream",
-		doc: "Takes a snapshot of a stream and waits until it is ready. Trigger it `before_update` to have one from before a change. " +
-			"An account keeps at most 20; delete old ones in the console or the API.",
+		doc: "Takes a snapshot of a stream or bucket and waits until it is ready. Trigger it `before_update` to have one from before a change. " +
+			"An account keeps at most 20 besides the scheduled ones; delete old ones in the console or the API.",
 		attrs: map[string]schema.Attribute{
 			"account":           ofAccount(),
-			"stream":            text(true, "Name of the stream."),
+			"stream":            text(true, "Name of the stream, or the `stream_name` of a bucket."),
 			"description":       text(false, "At most 200 characters."),
-			"include_consumers": schema.BoolAttribute{Optional: true, MarkdownDescription: "Keep consumers and their positions; default `true`."},
+			"include_consumers": schema.BoolAttribute{Optional: true, MarkdownDescription: "Keep consumers and their positions; default `true` for a stream and `false` for a bucket."},
 		},
 	}}}
 }
@@ -68,7 +68,7 @@ func restoreSnapshot() action.Action {
 			"account":   ofAccount(),
 			"snapshot":  ruled(false, "Id of the snapshot. Set this or `newest_of`.", kind.Attr{Name: "snapshot", Check: check.ID("snap")}),
 			"newest_of": text(false, "Name of a stream, whose newest snapshot that is ready is restored."),
-			"name":      ruled(true, "Name of the new stream.", kind.Attr{Name: "name", Check: check.StreamName}),
+			"name":      ruled(true, "Name of the new stream. A bucket comes back under its own `stream_name`.", kind.Attr{Name: "name", Check: check.StreamName}),
 			"subjects":  schema.ListAttribute{Optional: true, ElementType: types.StringType, MarkdownDescription: "Its subjects for new messages."},
 			"keep_settings": schema.BoolAttribute{Optional: true,
 				MarkdownDescription: "Keep subjects, mirror, sources, republishing, schedules and `max_age`; default `false`."},

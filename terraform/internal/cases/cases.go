@@ -178,6 +178,7 @@ var Kinds = []Case{
   overlap = "1h"
 }`, Ignore: []string{"jwt", "keepers", "overlap", "state"}},
 	edgeSite,
+	snapshotSchedule,
 	notificationChannel,
 	alertRule,
 	{Name: "user_revocation", First: `resource "penstock_user_revocation" "x" {

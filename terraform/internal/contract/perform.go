@@ -169,7 +169,7 @@ func (s *Server) itemPath(schema string, x *exchange, body map[string]any) strin
 		}
 		value := fmt.Sprint(body["id"])
 		if body["id"] == nil {
-			value = fmt.Sprint(first(body, "name", "public_key", "key"))
+			value = fmt.Sprint(first(body, "name", "public_key", "key", "stream"))
 		}
 		return strings.ReplaceAll(path, "{"+last+"}", url.PathEscape(value))
 	}
