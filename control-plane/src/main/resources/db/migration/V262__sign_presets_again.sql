@@ -1,9 +1,9 @@
 -- Presets allow more subjects, and clients may subscribe to their account's events, so every account is signed again.
+-- The tasks wait an hour, because a replica of the previous release would sign the former subjects.
 alter table account no force row level security;
-alter table sync_task no force row level security;
-update account set desired_generation = desired_generation + 1, sync_state = 'syncing', sync_since = now()
-  where state <> 'deleting';
-insert into sync_task (account_id, org_id, attempts, due_at) select id, org_id, 0, now() from account where state <> 'deleting'
-  on conflict (account_id) do update set attempts = 0, due_at = excluded.due_at;
+alter table due_task no force row level security;
+insert into due_task (kind, ref, org_id, account_id, attempts, due_at)
+  select 'account.sign', id, org_id, id, 0, now() + interval '1 hour' + row_number() over () * interval '200 milliseconds'
+  from account where state <> 'deleting';
+alter table due_task force row level security;
 alter table account force row level security;
-alter table sync_task force row level security;
