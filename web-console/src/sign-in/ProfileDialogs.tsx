@@ -130,7 +130,7 @@ export function PasswordDialog({ me, onClose }: Props): ReactElement {
       opened
       onClose={onClose}
       title="Change your password"
-      lead="All your sessions end, and you sign in again. API tokens and NATS clients are not affected."
+      lead="All your sessions end, and you sign in again. Single sign-on asks for the new password once. API tokens and NATS clients are not affected."
       act="Set password"
       blocked={passwordProblem(password)}
       call={besides(call, 'current_password', 'password')}

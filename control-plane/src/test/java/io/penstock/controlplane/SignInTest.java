@@ -267,6 +267,9 @@ class SignInTest extends ApiTest {
     @Test
     void aFailedChangeOfIssuerAdmitsNobodyAndCanBeRepeated() {
         String etag = putSso(owner, issuer("/a")).text("etag");
+        bean(TestingIdentityBroker.class).beAwayOnce(tenant.org());
+        assertThat(putSso(owner, issuer("/b")).status()).isEqualTo(503);
+        assertThat(owner.get(org + "/sso").text("issuer")).isEqualTo(issuer("/a"));
         bean(TestingIdentityBroker.class).duringNextPut(tenant.org(), () -> {
             throw ProblemException.of(ErrorCode.UNAVAILABLE, "The answer was lost.");
         });

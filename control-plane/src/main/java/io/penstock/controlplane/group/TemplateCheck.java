@@ -51,6 +51,7 @@ public class TemplateCheck {
             wrong.addAll(PresetCheck.faults(at + ".presets", template.presets()));
         }
         if (wrong.isEmpty()) {
+            // The domain's subjects are bounded by the number of presets, and do not count against the tenant.
             ScopeTemplate compiled = template.compiled();
             if (Math.max(
                             compiled.publish().allow().size(),

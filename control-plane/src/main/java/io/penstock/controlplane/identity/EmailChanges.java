@@ -11,6 +11,8 @@ import io.penstock.controlplane.tenancy.Principal;
 import io.penstock.controlplane.tenancy.Tenancy;
 import jakarta.inject.Singleton;
 import jakarta.persistence.EntityManager;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -60,24 +62,36 @@ class EmailChanges {
         codes.require(who, email, code);
         otherHolder(who, email).ifPresent(this::removeUnused);
         owners.carry(who.email(), email);
-        resets.revoke(who.email());
+        List<String> told = new ArrayList<>();
         Rollback.onFailure(
                 () -> {
-                    directory.changeEmail(who.sub(), email);
-                    users.changeEmail(who, email);
+                    moveLogin(who, email);
+                    resets.revoke(who.email());
+                    for (Organizations.Membership membership : organizations.memberships(who)) {
+                        tell(membership.id(), who, who.email(), email);
+                        told.add(membership.id());
+                    }
+                    codes.spend(who);
                 },
-                () -> directory.changeEmail(who.sub(), who.email()));
+                () -> {
+                    moveLogin(who, who.email());
+                    told.forEach(org -> tell(org, who, email, who.email()));
+                });
         mails.changed(who.email(), email);
-        for (Organizations.Membership membership : organizations.memberships(who)) {
-            tenancy.runAs(membership.id(), who, scope -> {
-                channels.follow(scope, who.email(), email);
-                audit.success(scope, "member.email_changed", "/v1/orgs/" + scope.orgId() + "/members/" + who.userId(),
-                        Map.of("from", who.email(), "to", email));
-                owners.tellBilling(scope);
-                return null;
-            });
-        }
-        codes.spend(who);
+    }
+
+    private void moveLogin(Principal who, String email) {
+        directory.changeEmail(who.sub(), email);
+        users.changeEmail(who, email);
+    }
+
+    private void tell(String org, Principal who, String from, String to) {
+        tenancy.runAs(org, who, scope -> {
+            channels.follow(scope, from, to);
+            audit.success(scope, "member.email_changed", "/v1/orgs/" + org + "/members/" + who.userId(), Map.of("from", from, "to", to));
+            owners.tellBilling(scope);
+            return null;
+        });
     }
 
     private Optional<DirectoryUser> otherHolder(Principal who, String email) {

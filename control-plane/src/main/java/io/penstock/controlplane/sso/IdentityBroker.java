@@ -10,6 +10,9 @@ public interface IdentityBroker {
      */
     void put(String orgId, Provider provider, String clientId, String secret, String domain);
 
+    /** Fails unless the organisation's provider can be looked up now. */
+    void requireReachable(String orgId);
+
     /** Harmless when repeated. */
     void remove(String orgId);
 }

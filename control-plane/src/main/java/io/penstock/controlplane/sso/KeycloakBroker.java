@@ -77,6 +77,15 @@ public class KeycloakBroker implements IdentityBroker {
     }
 
     @Override
+    public void requireReachable(String orgId) {
+        try {
+            var _ = find(orgId);
+        } catch (WebApplicationException | ProcessingException failed) {
+            throw unavailable(failed.toString());
+        }
+    }
+
+    @Override
     public void remove(String orgId) {
         try {
             find(orgId).ifPresent(provider -> {

@@ -132,6 +132,8 @@ public class SsoResource {
         SsoPut form = bodies.read(body, SsoPut.class);
         tenancy.onOrganization(request.principal(), org, scope -> locked(scope, ifMatch));
         Provider provider = discovery.read(form.issuer());
+        // An outage must not cost the organisation its present provider.
+        broker.requireReachable(org);
         Begun begun = tenancy.onOrganization(
                 request.principal(), org, scope -> begin(scope, locked(scope, ifMatch), provider, form));
         try {

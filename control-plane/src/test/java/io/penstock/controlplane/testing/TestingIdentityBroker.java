@@ -1,5 +1,7 @@
 package io.penstock.controlplane.testing;
 
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.sso.IdentityBroker;
 import io.penstock.controlplane.sso.Provider;
 import io.quarkus.arc.Unremovable;
@@ -7,6 +9,7 @@ import jakarta.enterprise.inject.Alternative;
 import jakarta.inject.Singleton;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Remembers the providers that Keycloak would have. */
@@ -16,6 +19,18 @@ import java.util.concurrent.ConcurrentHashMap;
 public class TestingIdentityBroker implements IdentityBroker {
     private final Map<String, Provider> providers = new ConcurrentHashMap<>();
     private final Map<String, Runnable> interruptions = new ConcurrentHashMap<>();
+    private final Set<String> away = ConcurrentHashMap.newKeySet();
+
+    public void beAwayOnce(String orgId) {
+        away.add(orgId);
+    }
+
+    @Override
+    public void requireReachable(String orgId) {
+        if (away.remove(orgId)) {
+            throw ProblemException.of(ErrorCode.UNAVAILABLE, "Keycloak is away.");
+        }
+    }
 
     /** Runs {@code work} once, after the next put has taken effect and before it returns. */
     public void duringNextPut(String orgId, Runnable work) {
