@@ -1,21 +1,27 @@
 import { IconCloudDataConnection, IconFolders, IconGauge, IconLock, IconReceipt, IconRipple, type IconStack2 } from '@tabler/icons-react';
 import { Link } from '@tanstack/react-router';
+import { useAdvisor } from '../advisor/api';
 import { useAccount, useOnboarding } from '../api/queries';
-import { bytes, bytesOf, share } from '../lib/format';
+import { bytes, bytesOf, plural, share } from '../lib/format';
 import { stepsDone, STEPS } from '../lib/onboarding';
 import { LevelTube } from '../ui/LevelTube';
 import { Brand } from '../ui/Page';
+import { StateMark } from '../ui/StateMark';
 import { ACCOUNT_PAGES, type AccountPage } from './account-pages';
 import { AccountSwitcher } from './AccountSwitcher';
 import { ownStreams, storageLimit } from '../lib/account-words';
 import { useHere } from './here';
 import { useAllowedIn } from './permissions';
 
+const FINDINGS_INTERVAL_MS = 60_000;
+
 interface Item {
   to: AccountPage;
   text: string;
   icon: typeof IconStack2;
   count?: string | number | undefined;
+  /** Findings that are warnings or worse. */
+  warnings?: number;
   exact?: boolean;
 }
 
@@ -27,6 +33,11 @@ function NavItem({ item, account, onGo }: { item: Item; account: string; onGo?: 
         <Icon size={16} stroke={1.6} aria-hidden="true" />
         {item.text}
         {item.count !== undefined ? <span className="count">{item.count}</span> : null}
+        {item.warnings ? (
+          <span className="to-end line" title={plural(item.warnings, 'warning')}>
+            <StateMark state="watch" size={10} hidden={plural(item.warnings, 'warning')} />
+          </span>
+        ) : null}
       </Link>
     </li>
   );
@@ -74,6 +85,7 @@ export function NavBody({ onGo }: { onGo?: () => void }) {
   const id = here.account.id;
   const account = useAccount(id);
   const onboarding = useOnboarding(id, false);
+  const findings = useAdvisor(id, FINDINGS_INTERVAL_MS).data;
   const usage = account.data?.usage;
   const limit = account.data ? storageLimit(account.data) : -1;
   const done = onboarding.data ? stepsDone(onboarding.data) : 0;
@@ -82,6 +94,7 @@ export function NavBody({ onGo }: { onGo?: () => void }) {
   const pagesOf = (group: string | null): Item[] =>
     ACCOUNT_PAGES.filter((page) => page.group === group).map((page) => ({
       ...page,
+      warnings: findings && page.to === '/accounts/$account/advisor' ? findings.critical + findings.warning : 0,
       exact: page.to === '/accounts/$account',
       count: usage && page.to === '/accounts/$account/streams' ? ownStreams(usage) : undefined,
     }));

@@ -7,7 +7,7 @@ import { asApiError } from '../../api/error';
 import { useRefresh } from '../../api/queries';
 import type { Account, DryRun } from '../../api/types';
 import { poolHelp } from '../../lib/billing/limits';
-import { bytes, count, share } from '../../lib/format';
+import { bytesLike, count, share } from '../../lib/format';
 import { type LimitField, type LimitForm, limitOf, limitProblem, LIMITS, limitsPatch, toLimitForm, usedOf } from '../../lib/limits-model';
 import { useCall } from '../../lib/use-call';
 import { useDebounced } from '../../lib/use-debounced';
@@ -26,7 +26,7 @@ export function LimitsSection({ account, blocked }: { account: Account; blocked:
   const navigate = useNavigate({ from: '/accounts/$account/settings' });
   const setEditing = (on: boolean) => void navigate({ search: on ? { edit: 'limits' } : {}, replace: true, resetScroll: false });
   const tiers = account.limits.jetstream === null;
-  const show = (value: number, size: boolean) => (value < 0 ? 'no limit' : size ? bytes(value) : count(value));
+  const show = (value: number, size: boolean, like = value) => (value < 0 ? 'no limit' : size ? bytesLike(value, like) : count(value));
   return (
     <Section
       title="Limits"
@@ -58,7 +58,7 @@ export function LimitsSection({ account, blocked }: { account: Account; blocked:
             return (
               <tr key={row.field}>
                 <td>{row.name}</td>
-                <td className={used ? 'num' : 'num ink3'}>{used === null ? <Exact value="–" exact="the broker does not count it for an account" /> : show(used, row.size)}</td>
+                <td className={used ? 'num' : 'num ink3'}>{used === null ? <Exact value="–" exact="the broker does not count it for an account" /> : show(used, row.size, most)}</td>
                 <td className={most < 0 ? 'num ink3' : 'num'}>{show(most, row.size)}</td>
                 <td className="from-desk">{percent === null ? null : <LevelTube thin percent={percent} tone={percent >= 80 ? 'watch' : 'water'} />}</td>
                 <td className="ink3 from-desk">{most < 0 ? '' : row.effect}</td>
@@ -98,7 +98,7 @@ function LimitsDialog({ account, onClose }: { account: Account; onClose: () => v
       title="Change limits"
       lead="Empty is no limit, where the plan has none. A limit below what is in use is refused."
       act="Change limits"
-      blocked={wrong ? 'A limit needs mending.' : changed ? (refused?.message ?? null) : 'Nothing is changed yet.'}
+      blocked={wrong ? 'A limit is not valid.' : changed ? (refused?.message ?? null) : 'Nothing is changed yet.'}
       call={call}
       onSubmit={async () => {
         const done = await call.run(async () => {
