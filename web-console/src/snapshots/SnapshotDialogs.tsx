@@ -105,7 +105,7 @@ export function RestoreDialog({ snapshot, onClose }: Props) {
           checked={asBucket}
           onChange={(on) => form.setFieldValue('asBucket', on)}
           text={`Restore as the bucket ${bucket}`}
-          help="The bucket must be deleted for good first. Untick this to read the old contents in a plain stream beside it."
+          help="If the bucket still exists, take a snapshot of it, delete it, and delete it for good under Settings. Untick this to read the old contents in a plain stream beside it."
         />
       ) : null}
       {asBucket ? null : (<>

@@ -13,6 +13,7 @@ import { Section } from '../../ui/Page';
 import { StateMark, type State } from '../../ui/StateMark';
 import { Exact } from '../../ui/Tip';
 import { noteDone } from '../../ui/done-notes';
+import { DeleteForGood } from './DeleteForGood';
 
 const KIND: Record<DeletedStream['kind'], string> = { stream: 'stream', kv_bucket: 'KV bucket', object_bucket: 'object bucket' };
 
@@ -66,20 +67,23 @@ export function DeletedSection({ account }: { account: Account }) {
                     <Exact value={fromNow(row.purge_at, now)} exact={exactTime(row.purge_at, zone)} />
                   </td>
                   <td className="num">
-                    <Button
-                      size="compact"
-                      aria-label={`Restore ${bare(row)}`}
-                      blocked={call.busy ? 'A call is under way.' : null}
-                      onClick={async () => {
-                        const done = await call.run(async (key) => {
-                          await restore(account.id, row, key);
-                          await refresh('deleted-streams', 'streams', 'kv', 'objects', 'account');
-                        }, row.name);
-                        if (done) noteDone(`${bare(row)} restored.`);
-                      }}
-                    >
-                      Restore
-                    </Button>
+                    <span className="line row-actions">
+                      <Button
+                        size="compact"
+                        aria-label={`Restore ${bare(row)}`}
+                        blocked={call.busy ? 'A call is under way.' : null}
+                        onClick={async () => {
+                          const done = await call.run(async (key) => {
+                            await restore(account.id, row, key);
+                            await refresh('deleted-streams', 'streams', 'kv', 'objects', 'account');
+                          }, row.name);
+                          if (done) noteDone(`${bare(row)} restored.`);
+                        }}
+                      >
+                        Restore
+                      </Button>
+                      <DeleteForGood account={account.id} row={row} name={bare(row)} />
+                    </span>
                   </td>
                 </tr>
               ))}

@@ -84,7 +84,16 @@ class Promotions {
     /** Throws the refusal that {@link #promote} would get, and changes nothing. */
     Origin tryPromote(Found mirror, List<String> subjects) {
         Origin origin = origin(mirror);
-        var _ = jetStream.check(mirror.account(), "PROMOTE." + mirror.name(), request(subjects));
+        try {
+            var _ = jetStream.check(mirror.account(), "PROMOTE." + mirror.name(), request(subjects));
+        } catch (ProblemException refused) {
+            if (refused.code() != ErrorCode.BROKER_TIMEOUT) {
+                throw refused;
+            }
+            throw ProblemException.of(
+                    ErrorCode.BROKER_TIMEOUT,
+                    "The broker did not answer the dry run. Nodes of an older release cannot check a promotion, but can make it.");
+        }
         return origin;
     }
 

@@ -47,8 +47,12 @@ final class BackupZip {
     }
 
     private static ObjectNode description(SnapshotEntity snapshot) {
-        // The CLI refuses to restore a stream with memory storage.
-        ObjectNode config = SnapshotEntity.parse(snapshot.config).put("storage", "file");
+        ObjectNode config = SnapshotEntity.parse(snapshot.config);
+        if ("memory".equals(config.path("storage").asText())) {
+            // The CLI refuses to restore memory storage. On disk a small message takes up to twice the bytes.
+            long limit = config.path("max_bytes").asLong();
+            config.put("storage", "file").put("max_bytes", limit > 0 ? 2 * Math.min(limit, Long.MAX_VALUE / 2) : -1);
+        }
         config.withObjectProperty("metadata").remove(MetadataFlag.PROMOTION_KEY);
         ObjectNode backup = JsonNodeFactory.instance.objectNode().set("config", config);
         backup.putObject("state")

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.snapshot;
 
+import io.penstock.controlplane.deadletter.DeadLetterPlaces;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.MetadataFlag;
 import io.penstock.controlplane.problem.ErrorCode;
@@ -64,6 +65,7 @@ final class RestoreForm {
             requireSameBucket(taken.path("name").asText(), form);
         } else if (!Boolean.TRUE.equals(form.keepSettings())) {
             config.remove(ACTIVE);
+            config.withObjectProperty("metadata").remove(DeadLetterPlaces.MARK);
         }
         if (form.subjects() != null) {
             if (form.subjects().stream().anyMatch(subject -> subject == null || !SubjectPatterns.isPattern(subject))) {

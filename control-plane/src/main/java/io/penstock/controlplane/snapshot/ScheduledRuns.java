@@ -1,9 +1,9 @@
 package io.penstock.controlplane.snapshot;
 
+import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.account.AccountEntity;
 import io.penstock.controlplane.account.AccountRepository;
 import io.penstock.controlplane.plan.Pool;
-import io.penstock.controlplane.plan.Standing;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.snapshot.SnapshotEntity.State;
@@ -30,16 +30,18 @@ class ScheduledRuns implements DueHandler {
     private final Snapshots snapshots;
     private final StreamAccess streams;
     private final AccountRepository accounts;
+    private final JetStream jetStream;
     private final Pool pool;
     private final DueTasks tasks;
     private final Clock clock;
 
-    ScheduledRuns(Tenancy tenancy, SnapshotRows rows, Snapshots snapshots, StreamAccess streams, AccountRepository accounts, Pool pool, DueTasks tasks, Clock clock) {
+    ScheduledRuns(Tenancy tenancy, SnapshotRows rows, Snapshots snapshots, StreamAccess streams, AccountRepository accounts, JetStream jetStream, Pool pool, DueTasks tasks, Clock clock) {
         this.tenancy = tenancy;
         this.rows = rows;
         this.snapshots = snapshots;
         this.streams = streams;
         this.accounts = accounts;
+        this.jetStream = jetStream;
         this.pool = pool;
         this.tasks = tasks;
         this.clock = clock;
@@ -92,8 +94,7 @@ class ScheduledRuns implements DueHandler {
     }
 
     private Optional<String> obstacle(Scope scope, AccountEntity account) {
-        Standing standing = pool.standing(scope.orgId());
-        if (!"active".equals(account.state) || standing.suspended() || standing.state() == Standing.State.RESTRICTED) {
+        if (!"active".equals(account.state) || pool.standing(scope.orgId()).refusesGrowth()) {
             return Optional.of("No snapshot is taken while the account is suspended or restricted.");
         }
         if (rows.of(scope, account.id).stream().filter(row -> row.scheduled).count() >= MAX_SCHEDULED_PER_ACCOUNT) {
@@ -114,12 +115,16 @@ class ScheduledRuns implements DueHandler {
         });
     }
 
-    /** Checks the stream as a request for a snapshot would, and returns its region. Call outside a transaction. */
+    /** Checks that the stream lives and its snapshot fits, and returns its region. Call outside a transaction. */
     String checkedRegion(SnapshotEntity job) {
         StreamAccess.Found stream = streams.living(job.orgId, job.accountId, job.stream)
                 .orElseThrow(() -> ProblemException.of(
                         ErrorCode.STATE_CONFLICT, job.stream + " was deleted. Restore it, or delete its schedule."));
         snapshots.requireSmallEnough(stream);
+        // What a broken attempt stored counts as used, but the next attempt replaces it.
+        if (job.storedBytes == 0) {
+            SnapshotRoom.require(jetStream.call(job.accountId, "INFO", null), stream.info());
+        }
         return snapshots.regionOf(stream);
     }
 

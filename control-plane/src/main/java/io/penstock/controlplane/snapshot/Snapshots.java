@@ -147,8 +147,8 @@ class Snapshots {
             throw ProblemException.of(
                     ErrorCode.ALREADY_EXISTS,
                     StreamKind.of(form.name()) != StreamKind.STREAM
-                            ? "The bucket exists, or is deleted and can still be restored. Delete it for good first,"
-                                    + " or restore the snapshot beside it as a plain stream."
+                            ? "The bucket exists, or is deleted and can still be restored. Take a snapshot of it and"
+                                    + " delete it for good first, or restore this snapshot beside it as a plain stream."
                             : "The name is taken, perhaps by a deleted stream that can still be restored. Choose another one.");
         }
         // Only a restore may make a stream that is sealed from the start.

@@ -18,7 +18,7 @@ class BackupZipTest {
 
     private void write(SnapshotStorage.Archive archive) {
         SnapshotEntity snapshot = new SnapshotEntity();
-        snapshot.config = "{\"name\": \"S\", \"storage\": \"memory\"}";
+        snapshot.config = "{\"name\": \"S\", \"storage\": \"memory\", \"max_bytes\": 50}";
         snapshot.createdAt = Instant.EPOCH;
         BackupZip.write(snapshot, archive, sent::writeBytes);
     }
@@ -36,6 +36,7 @@ class BackupZipTest {
             assertThat(zip.getNextEntry().getName()).isEqualTo("backup.json");
             String description = new String(zip.readAllBytes(), StandardCharsets.UTF_8);
             assertThat(SnapshotEntity.parse(description).at("/config/storage").asText()).isEqualTo("file");
+            assertThat(SnapshotEntity.parse(description).at("/config/max_bytes").asInt()).isEqualTo(100);
             assertThat(zip.getNextEntry().getName()).isEqualTo("stream.arc.s2");
             assertThat(zip.readAllBytes()).hasSize(8 * CHUNK_BYTES);
         }
