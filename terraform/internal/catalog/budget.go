@@ -62,7 +62,7 @@ func warnOfFee(ctx context.Context, env *engine.Env, step *engine.PlanStep) erro
 	fee, err := quantity.ParseMoney(api.Text(withMoney(plan, "price"), "price"))
 	if err == nil && fee.Currency == amount.Currency && amount.Minor <= fee.Minor {
 		step.Warnings = append(step.Warnings, fmt.Sprintf("The plan's fee of %s alone uses up this budget, so %s holds from the first day "+
-			"of every full month, and the fee is still charged. Raise the amount above the fee.", fee, action))
+			"of every full month on this plan, and the fee is still charged. Raise the amount above the fee.", fee, action))
 	}
 	return nil
 }

@@ -27,7 +27,7 @@ function FeeNote({ org, amount, effect }: { org: string; amount: number; effect?
   return (
     <Note tone="watch" title="The plan's fee alone uses up this budget.">
       {plan.name} costs {money(plan.price, plan.currency)} a month, so the budget acts from the first day of every full
-      month. {effect} The fee is still charged.
+      month on this plan. {effect} The fee is still charged.
     </Note>
   );
 }

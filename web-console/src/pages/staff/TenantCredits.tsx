@@ -74,8 +74,8 @@ function PrepaymentDialog({ tenant, onClose }: TenantDialogProps) {
       send={async (reason, header) => {
         const payment = { amount: valueOf(amount) ?? 0, reason, prepaid: true };
         const params = { path: { org: tenant.id }, header };
-        await api.POST('/v1/staff/tenants/{org}/credits', { params, body: payment });
-        return `Prepayment of ${money(payment.amount, tenant.currency)} recorded.`;
+        const { state } = body(await api.POST('/v1/staff/tenants/{org}/credits', { params, body: payment }));
+        return `Prepayment of ${money(payment.amount, tenant.currency)} ${state === 'granted' ? 'recorded' : 'waits for approval'}.`;
       }}
     >
       <MoneyField

@@ -11,3 +11,5 @@ call tenant_table('unpaid_owner');
 alter table payment
   add column plan_key text,
   add column dispute_refundable boolean;
+
+alter table credit add column prepaid boolean not null default false;

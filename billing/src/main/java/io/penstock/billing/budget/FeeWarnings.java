@@ -1,6 +1,5 @@
 package io.penstock.billing.budget;
 
-import io.penstock.billing.catalog.Catalog;
 import io.penstock.billing.catalog.PlanVersion;
 import io.penstock.billing.money.Money;
 import io.penstock.billing.subscription.PlanWarnings;
@@ -14,12 +13,10 @@ import java.util.Optional;
 class FeeWarnings implements PlanWarnings {
     private final BudgetStore store;
     private final Subscriptions subscriptions;
-    private final Catalog catalog;
 
-    FeeWarnings(BudgetStore store, Subscriptions subscriptions, Catalog catalog) {
+    FeeWarnings(BudgetStore store, Subscriptions subscriptions) {
         this.store = store;
         this.subscriptions = subscriptions;
-        this.catalog = catalog;
     }
 
     @Override
@@ -29,11 +26,8 @@ class FeeWarnings implements PlanWarnings {
                 .toList();
     }
 
-    /** Checks the present plan, and the version that its subscribers are being moved to. */
     Optional<String> of(Budget budget) {
-        PlanVersion plan = subscriptions.current(budget.orgId).plan();
-        return on(plan, budget).or(() -> Optional.ofNullable(plan.moveTo())
-                .flatMap(version -> on(catalog.current().version(plan.key(), version), budget)));
+        return on(subscriptions.upcoming(budget.orgId), budget);
     }
 
     private static Optional<String> on(PlanVersion plan, Budget budget) {

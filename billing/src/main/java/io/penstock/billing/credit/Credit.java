@@ -31,7 +31,10 @@ class Credit {
     Instant expiresAt;
     Instant createdAt;
 
-    /** Null for the organisation's own money, such as an overpayment. */
+    /** Whether staff recorded it as a transfer from the organisation. */
+    boolean prepaid;
+
+    /** Null if billing derived it from an invoice, such as an overpayment. */
     String grantedBy;
 
     String approvedBy;

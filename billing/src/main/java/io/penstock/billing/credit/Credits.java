@@ -10,6 +10,8 @@ import io.penstock.billing.customer.Customer;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.ledger.Ledger;
 import io.penstock.billing.ledger.LedgerAccount;
+import io.penstock.billing.mail.Notices;
+import io.penstock.billing.money.Money;
 import io.penstock.billing.store.Ids;
 import io.penstock.billing.store.Sql;
 import io.penstock.billing.store.Transactions;
@@ -32,8 +34,7 @@ public class Credits {
     /** The largest credit or payment, in minor units. */
     public static final long MAX_AMOUNT = 1_000_000_000_000L;
 
-    public static final int MAX_REASON_LENGTH = 200;
-
+    private static final int MAX_REASON_LENGTH = 200;
     private static final int MAX_EXPIRIES_PER_ROUND = 1_000;
     private static final Instant LATEST_EXPIRY = Instant.parse("9999-01-01T00:00:00Z");
 
@@ -44,6 +45,7 @@ public class Credits {
     private final Catalog catalog;
     private final Ledger ledger;
     private final BillingClock clock;
+    private final Notices notices;
 
     Credits(
             Transactions transactions,
@@ -52,7 +54,8 @@ public class Credits {
             Customers customers,
             Catalog catalog,
             Ledger ledger,
-            BillingClock clock) {
+            BillingClock clock,
+            Notices notices) {
         this.transactions = transactions;
         this.entities = entities;
         this.sql = sql;
@@ -60,10 +63,20 @@ public class Credits {
         this.catalog = catalog;
         this.ledger = ledger;
         this.clock = clock;
+        this.notices = notices;
     }
 
     /** Gives credit away. Above the catalogue's threshold it waits for {@link #approve}. {@code expiresAt} may be null. */
     public CreditView grant(String orgId, long amount, String reason, Instant expiresAt, String grantedBy) {
+        return add(orgId, amount, reason, expiresAt, grantedBy, false);
+    }
+
+    /** Records a bank transfer that has no invoice yet. It needs approval as a grant does. */
+    public CreditView prepay(String orgId, long amount, String reason, String recordedBy) {
+        return add(orgId, amount, reason, null, recordedBy, true);
+    }
+
+    private CreditView add(String orgId, long amount, String reason, Instant expiresAt, String grantedBy, boolean prepaid) {
         requireAmount(amount);
         if (expiresAt != null && (!expiresAt.isAfter(clock.now()) || expiresAt.isAfter(LATEST_EXPIRY))) {
             throw Problem.invalid("expires_at", "a time in the future, or null for a credit that does not expire");
@@ -73,10 +86,11 @@ public class Credits {
         Credit credit = create(customer, amount, Texts.requiredLine("reason", reason, MAX_REASON_LENGTH));
         credit.expiresAt = expiresAt;
         credit.grantedBy = grantedBy;
+        credit.prepaid = prepaid;
         if (amount > catalog.current().terms(customer.currency).creditApprovalThreshold()) {
             credit.state = State.PENDING_APPROVAL;
         } else {
-            ledger.transfer(customer, credit.id, credit.reason, GOODWILL, CUSTOMER_CREDIT, amount);
+            book(customer, credit);
         }
         entities.persist(credit);
         return credit.view(clock.now());
@@ -95,9 +109,23 @@ public class Credits {
             }
             credit.state = State.GRANTED;
             credit.approvedBy = approvedBy;
-            ledger.transfer(customers.get(orgId), credit.id, credit.reason, GOODWILL, CUSTOMER_CREDIT, credit.amount);
+            book(customers.get(orgId), credit);
         }
         return credit.view(clock.now());
+    }
+
+    private void book(Customer customer, Credit credit) {
+        LedgerAccount from = credit.prepaid ? LedgerAccount.CASH : GOODWILL;
+        ledger.transfer(customer, credit.id, credit.reason, from, CUSTOMER_CREDIT, credit.amount);
+        if (credit.prepaid) {
+            notices.send(
+                    credit.orgId,
+                    "payment-received:" + credit.id,
+                    "Payment received in advance",
+                    "We received " + Money.format(credit.amount, credit.currency)
+                            + ". It pays your next invoices. If it is for a new plan, choose that plan now:\n\n"
+                            + notices.link("/orgs/" + credit.orgId + "/billing/plan") + "\n");
+        }
     }
 
     public static void requireAmount(long amount) {
@@ -107,11 +135,10 @@ public class Credits {
     }
 
     /** Keeps the organisation's own money as credit that never expires. The caller holds the organisation's lock. */
-    public CreditView deposit(Customer customer, long amount, String reason, LedgerAccount from) {
+    public void deposit(Customer customer, long amount, String reason, LedgerAccount from) {
         Credit credit = create(customer, amount, reason);
         entities.persist(credit);
         ledger.transfer(customer, credit.id, reason, from, CUSTOMER_CREDIT, amount);
-        return credit.view(clock.now());
     }
 
     private Credit create(Customer customer, long amount, String reason) {

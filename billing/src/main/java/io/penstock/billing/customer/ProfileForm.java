@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
-import java.util.regex.Pattern;
 
 /** The writable fields of a billing profile. A missing currency keeps the present one; other fields are cleared. */
 record ProfileForm(
@@ -26,7 +25,6 @@ record ProfileForm(
     private static final int MAX_CODE = 64;
     private static final int MAX_EMAILS = 5;
     private static final Set<String> COUNTRIES = Locale.getISOCountries(Locale.IsoCountryCode.PART1_ALPHA2);
-    private static final Pattern TAX_ID = Pattern.compile("[A-Z0-9][A-Z0-9 ./&+*-]{3,}");
 
     /** Throws on the first field that is not allowed; the caller's transaction then undoes the rest. */
     void writeTo(Customer customer, List<String> currencies, Printable printable) {
@@ -64,9 +62,6 @@ record ProfileForm(
             throw Problem.invalid("country", "a two-letter code of ISO 3166 is needed, such as DE, GB or US");
         }
         String newTaxId = code("tax_id", taxId);
-        if (newTaxId != null && !TAX_ID.matcher(newTaxId).matches()) {
-            throw Problem.invalid("tax_id", "at least four letters or digits are needed, such as DE123456789");
-        }
         if (!Objects.equals(newTaxId, customer.taxId) || !Objects.equals(newCountry, customer.country)) {
             if (newTaxId != null) {
                 VatIds.check(newTaxId, newCountry);

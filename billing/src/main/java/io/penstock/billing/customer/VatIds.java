@@ -6,6 +6,7 @@ import java.util.regex.Pattern;
 
 /** Checks the form of European VAT ids. Staff check whether an id is registered. */
 final class VatIds {
+    private static final Pattern ANY_TAX_ID = Pattern.compile("[A-Z0-9][A-Z0-9&+*]{3,}");
     private static final Map<String, Form> BY_PREFIX = Map.ofEntries(
             form("AT", "U\\d{8}", "U12345678"),
             form("BE", "[01]?\\d{9}", "0123456789"),
@@ -47,7 +48,7 @@ final class VatIds {
     /** National tax numbers pass, although some start with letters that look like a prefix. {@code country} may be null. */
     static void check(String taxId, String country) {
         String compact = taxId.replaceAll("[ ./-]", "");
-        if (compact.length() < 4) {
+        if (!ANY_TAX_ID.matcher(compact).matches()) {
             throw Problem.invalid("tax_id", "at least four letters or digits are needed, such as DE123456789");
         }
         String prefix = compact.substring(0, 2);

@@ -1,6 +1,5 @@
 package io.penstock.billing.payment;
 
-import io.penstock.billing.credit.CreditView;
 import io.penstock.billing.invoice.InvoiceView;
 import io.penstock.billing.mail.Notices;
 import io.penstock.billing.money.Money;
@@ -46,15 +45,6 @@ class PaymentMails {
 
     String planPage(String orgId) {
         return notices.link("/orgs/" + orgId + "/billing/plan");
-    }
-
-    void receivedInAdvance(String orgId, CreditView credit) {
-        notices.send(
-                orgId,
-                "payment-received:" + credit.id(),
-                "Payment received in advance",
-                "We received %s. It pays your next invoices. If it is for a new plan, choose that plan now:\n\n%s\n"
-                        .formatted(Money.format(credit.amount(), credit.currency()), planPage(orgId)));
     }
 
     void received(Payment payment, InvoiceView before) {

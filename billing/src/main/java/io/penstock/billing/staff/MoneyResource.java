@@ -4,7 +4,6 @@ import io.penstock.billing.credit.CreditView;
 import io.penstock.billing.credit.Credits;
 import io.penstock.billing.invoice.InvoiceView;
 import io.penstock.billing.invoice.Invoices;
-import io.penstock.billing.payment.AdvancePayments;
 import io.penstock.billing.payment.Payments;
 import io.penstock.billing.payment.Refunds;
 import io.penstock.billing.payment.RequestKeys;
@@ -32,7 +31,6 @@ public class MoneyResource {
     private final Invoices invoices;
     private final Payments payments;
     private final Refunds refunds;
-    private final AdvancePayments advances;
 
     MoneyResource(
             Transactions transactions,
@@ -42,8 +40,7 @@ public class MoneyResource {
             Credits credits,
             Invoices invoices,
             Payments payments,
-            Refunds refunds,
-            AdvancePayments advances) {
+            Refunds refunds) {
         this.transactions = transactions;
         this.bodies = bodies;
         this.caller = caller;
@@ -52,7 +49,6 @@ public class MoneyResource {
         this.invoices = invoices;
         this.payments = payments;
         this.refunds = refunds;
-        this.advances = advances;
     }
 
     @POST
@@ -67,7 +63,7 @@ public class MoneyResource {
                     "credit",
                     key,
                     () -> form.prepaid()
-                            ? advances.record(org, form.amount(), form.reason()).id()
+                            ? credits.prepay(org, form.amount(), form.reason(), caller.id()).id()
                             : credits.grant(org, form.amount(), form.reason(), form.expiresAt(), caller.id())
                             .id());
             return credits.view(org, id);

@@ -39,11 +39,10 @@ public class Transactions {
         String before = sql.first("select current_setting('app.worker', true)", row -> row.getString(1))
                 .orElse("");
         set("app.worker", "on");
-        try {
-            return query.get();
-        } finally {
-            set("app.worker", before);
-        }
+        // A failed query aborts the transaction, which ends the setting too.
+        T result = query.get();
+        set("app.worker", before);
+        return result;
     }
 
     /** Serialises an organisation's changes until the current transaction ends. Take it before reading their basis. */

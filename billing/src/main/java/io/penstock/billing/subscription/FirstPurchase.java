@@ -35,21 +35,23 @@ class FirstPurchase {
         if (owners.hasPaid(customer.orgId)) {
             return Optional.empty();
         }
-        return owners.debtElsewhere(customer)
-                .map(FirstPurchase::unpaid)
-                .or(() -> switch (catalog.current().firstPaidPlan()) {
-                    case INVOICE -> Optional.empty();
-                    case PAYMENT -> missingPayment(customer, target);
-                    case APPROVAL -> missingApproval(customer, target);
-                });
+        if (owners.oweElsewhere(customer)) {
+            return Optional.of(Problem.of(
+                    402,
+                    "payment_required",
+                    "One of the owners has or had another organisation whose first invoice is unpaid or still to come."
+                            + " You can choose a paid plan once it is paid. Support can help you sooner."));
+        }
+        return switch (catalog.current().firstPaidPlan()) {
+            case INVOICE -> Optional.empty();
+            case PAYMENT -> missingPayment(customer, target);
+            case APPROVAL -> missingApproval(customer, target);
+        };
     }
 
-    private static Problem unpaid(UnpaidOwners.Debt debt) {
-        return Problem.of(
-                402,
-                "payment_required",
-                debt.ownerEmail() + " owns or owned another organisation whose first invoice, " + debt.invoiceNumber()
-                        + ", is unpaid. Pay it before you choose another paid plan.");
+    /** Whether the organisation's upgrade must not wait for the monthly invoice. */
+    boolean paysFirst(Customer customer) {
+        return catalog.current().firstPaidPlan() == PriceBook.FirstPaidPlan.PAYMENT && !owners.hasPaid(customer.orgId);
     }
 
     /** A transfer takes days, so the amount asked for is a whole month's fee, which covers an upgrade on any day. */

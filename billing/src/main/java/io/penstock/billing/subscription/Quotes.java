@@ -99,18 +99,27 @@ class Quotes {
         if (target.trialDays() > 0 && !row.trialUsed && !present.priced()) {
             return new Quote(Action.START_TRIAL, target, now, NO_CHARGE, excess, refusals);
         }
-        List<Charge> charges = prorations(customer, target, now);
-        Draft plain = Draft.of(charges, taxRates.of(customer), 0, 0, 0);
-        return plain.total() > 0
-                        && plain.total()
-                                >= catalog.current().terms(customer.currency).minimumCharge()
+        BillingPeriod month = BillingPeriod.of(now);
+        List<Charge> charges = new ArrayList<>(prorations(customer, target, now, month));
+        if (!chargeable(customer, charges) && firstPurchase.paysFirst(customer)) {
+            charges.addAll(prorations(customer, target, now, month.next()));
+        }
+        return chargeable(customer, charges)
                 ? new Quote(Action.UPGRADE, target, now, issuer.draft(customer, charges, now), excess, refusals)
-                : new Quote(Action.UPGRADE_BILLED_LATER, target, now, plain, excess, refusals);
+                : new Quote(Action.UPGRADE_BILLED_LATER, target, now, plain(customer, charges), excess, refusals);
+    }
+
+    private Draft plain(Customer customer, List<Charge> charges) {
+        return Draft.of(charges, taxRates.of(customer), 0, 0, 0);
+    }
+
+    private boolean chargeable(Customer customer, List<Charge> charges) {
+        long total = plain(customer, charges).total();
+        return total > 0 && total >= catalog.current().terms(customer.currency).minimumCharge();
     }
 
     /** The new plan for the rest of the month, less unused time that was billed. Other fees wait for the monthly run. */
-    private List<Charge> prorations(Customer customer, PlanVersion target, Instant now) {
-        BillingPeriod period = BillingPeriod.of(now);
+    private List<Charge> prorations(Customer customer, PlanVersion target, Instant now, BillingPeriod period) {
         Timeline timeline = subscriptions.timeline(customer.orgId).changedTo(target, false, now);
         return Fees.due(timeline, period, customer.currency, issuer.billed(customer.orgId, period)).stream()
                 .filter(fee -> fee.amount() < 0

@@ -71,6 +71,15 @@ public class Subscriptions {
         return new Subscription(plan(row), row.trialEndsAt);
     }
 
+    /** The plan after a scheduled change or an announced move. A downgrade that was found infeasible does not count. */
+    public PlanVersion upcoming(String orgId) {
+        SubscriptionRow row = row(orgId);
+        if (row.scheduledPlan != null && row.retryAt == null) {
+            return catalog.current().version(row.scheduledPlan, row.scheduledVersion);
+        }
+        return row.moveVersion == null ? plan(row) : catalog.current().version(row.planKey, row.moveVersion);
+    }
+
     SubscriptionRow row(String orgId) {
         SubscriptionRow row = entities.find(SubscriptionRow.class, orgId);
         if (row == null) {

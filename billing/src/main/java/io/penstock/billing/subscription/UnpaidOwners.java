@@ -1,5 +1,6 @@
 package io.penstock.billing.subscription;
 
+import io.penstock.billing.catalog.Catalog;
 import io.penstock.billing.customer.Customer;
 import io.penstock.billing.customer.CustomerChanged;
 import io.penstock.billing.customer.Customers;
@@ -14,7 +15,6 @@ import jakarta.enterprise.event.Observes;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Remembers the owners of an organisation from its first paid plan to its first paid invoice, also after they leave.
@@ -28,16 +28,16 @@ class UnpaidOwners implements Liabilities {
     private final Sql sql;
     private final Customers customers;
     private final Subscriptions subscriptions;
+    private final Catalog catalog;
 
-    UnpaidOwners(Transactions transactions, Sql sql, Customers customers, Subscriptions subscriptions) {
+    UnpaidOwners(Transactions transactions, Sql sql, Customers customers, Subscriptions subscriptions,
+            Catalog catalog) {
         this.transactions = transactions;
         this.sql = sql;
         this.customers = customers;
         this.subscriptions = subscriptions;
+        this.catalog = catalog;
     }
-
-    /** An open invoice of another organisation, and the owner whom both organisations share. */
-    record Debt(String ownerEmail, String invoiceNumber) {}
 
     /** Whether money or credit has settled an invoice. An amount that was only carried forward does not count. */
     boolean hasPaid(String orgId) {
@@ -47,20 +47,26 @@ class UnpaidOwners implements Liabilities {
                         """, row -> true, orgId).isPresent();
     }
 
-    /** Locks the owners' mailboxes until the transaction ends, so one owner cannot upgrade two organisations at once. */
-    Optional<Debt> debtElsewhere(Customer customer) {
+    /**
+     * Whether an owner is listed for another organisation that has an open invoice, or a fee that is not invoiced yet.
+     * Locks the owners' mailboxes until the transaction ends, so one owner cannot upgrade two organisations at once.
+     */
+    boolean oweElsewhere(Customer customer) {
         String[] mailboxes = mailboxes(customer);
         Arrays.stream(mailboxes).sorted().forEach(mailbox -> transactions.lock("mailbox:" + mailbox));
-        return transactions.acrossTenants(() -> sql.first(
-                """
-                select m.place, i.number from unnest(?::text[]) with ordinality m (address, place)
-                join unpaid_owner o on o.mailbox = sha256(convert_to(m.address, 'UTF8')) and o.org_id <> ?
-                join invoice i on i.org_id = o.org_id and i.status = 'OPEN'
-                order by i.position limit 1
-                """,
-                row -> new Debt(customer.ownerEmails.get(row.getInt(1) - 1), row.getString(2)),
-                mailboxes,
-                customer.orgId));
+        String[] withFee = catalog.current().plans().values().stream()
+                .flatMap(List::stream)
+                .filter(plan -> plan.prices().values().stream().anyMatch(fee -> fee > 0))
+                .map(plan -> plan.key() + " " + plan.version())
+                .toArray(String[]::new);
+        return transactions.acrossTenants(() -> sql.first("""
+                select from unnest(?::text[]) address
+                join unpaid_owner o on o.mailbox = sha256(convert_to(address, 'UTF8')) and o.org_id <> ?
+                join subscription s on s.org_id = o.org_id
+                where exists (select from invoice i where i.org_id = o.org_id and i.status = 'OPEN')
+                      or (s.trial_ends_at is null and (s.plan_key || ' ' || s.plan_version) = any (?::text[]))
+                limit 1
+                """, row -> true, mailboxes, customer.orgId, withFee).isPresent());
     }
 
     void planChanged(@Observes SubscriptionChanged event) {

@@ -214,6 +214,9 @@ class BudgetTest extends BudgetTestBase {
         assertThat(budget.path("warning").asText()).contains("199.00 USD", "clients cannot connect");
         assertThat(restrictions()).isEmpty();
         assertThat(mailSubjects(org)).containsExactly("Budget \"Cap\" will be used up by the plan's fee");
+
+        api().put(org.path("/subscription"), "{\"plan\":\"free\"}").expect(200);
+        assertThat(api().get(path(budget)).expect(200).get("warning").isNull()).isTrue();
     }
 
     @Test

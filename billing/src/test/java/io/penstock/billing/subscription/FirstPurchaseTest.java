@@ -46,8 +46,8 @@ class FirstPurchaseTest extends InvoicingTest {
         Org second = ownedBy(first.id() + "+again@Example.com");
         String number = invoicesOf(first).getFirst().number();
 
-        assertThat(choose(second, "pro").expect(402).get("detail").asText()).contains(number);
-        assertThat(api().get(second.path("/subscription/preview?plan=pro")).text()).contains(number);
+        assertThat(choose(second, "pro").expect(402).get("detail").asText()).contains("first invoice").doesNotContain(number);
+        assertThat(api().get(second.path("/subscription/preview?plan=pro")).text()).contains("first invoice");
         choose(customer(null, "US"), "pro").expect(200);
 
         payAll(first);
@@ -162,5 +162,37 @@ class FirstPurchaseTest extends InvoicingTest {
         api().put("/staff/tenants/" + org.id() + "/plan", "{\"plan\":\"developer\",\"note\":\"Known\"}")
                 .expect(200);
         choose(org, "pro").expect(200);
+    }
+
+    @Test
+    void upgradeThatIsBilledLaterBlocksToo() {
+        Org first = customer(null, "US");
+        clock.moveTo(month.end().minusSeconds(3600));
+        choose(first, "pro").expect(200);
+        assertThat(invoicesOf(first)).isEmpty();
+
+        choose(ownedBy(first.ownerEmail()), "pro").expect(402);
+    }
+
+    @Test
+    void paymentFirstAtTheEndOfAMonthBillsTheNextMonthOnce() {
+        plans.firstPaidPlan("payment");
+        Org org = customer(null, "US");
+        grant(org, 2900, null);
+        clock.moveTo(month.end().minusSeconds(month.seconds() / 100));
+        choose(org, "developer").expect(200);
+
+        assertThat(lines(close(month, org))).startsWith("PRORATION 29", "FLAT 2900");
+        assertThat(invoicesOf(org)).singleElement().matches(invoice -> invoice.issuedAt().isBefore(month.end()));
+    }
+
+    @Test
+    void largePrepaymentWaitsForASecondStaffMember() {
+        Org org = customer(null, "US");
+        String id = transactions.tenant(org.id(), () -> credits.prepay(org.id(), 50_001, "Transfer", "usr_a")).id();
+        assertThat(creditBalance(org)).isZero();
+
+        transactions.tenant(org.id(), () -> credits.approve(org.id(), id, "usr_b"));
+        assertThat(balance(org, LedgerAccount.CASH)).isEqualTo(50_001);
     }
 }
