@@ -2490,7 +2490,7 @@ export interface paths {
         put?: never;
         /**
          * Close an organisation
-         * @description Deletes all accounts with their data and cancels the plan. This cannot be undone. Members can still read and pay invoices, and the last one follows after the end of the month. It also needs `accounts:write`. A protected account gives 409 `deletion_protected`.
+         * @description Deletes all accounts with their data and cancels the plan. This cannot be undone. Members can still read and pay invoices, and the last one follows after the end of the month. A token also needs `accounts:write`, `streams:write`, `kv:write` and `objects:write`. A protected account gives 409 `deletion_protected`.
          */
         post: operations["closeOrganization"];
         delete?: never;
@@ -9386,7 +9386,7 @@ export interface components {
             reason: string;
             /** Format: date-time */
             expires_at?: string | null;
-            /** @description The tenant has transferred this amount. It is booked as cash, needs no approval and cannot expire. */
+            /** @description The tenant has transferred this amount. It is booked as cash and cannot expire. */
             prepaid?: boolean;
         };
         MarkPaidRequest: {
