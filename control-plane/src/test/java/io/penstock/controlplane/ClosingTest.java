@@ -64,6 +64,14 @@ class ClosingTest extends PlanTest {
         succeeded(tenant.api().get("/v1/orgs/" + tenant.org() + "/invoices"));
     }
 
+    @Test
+    void lastOwnerOfAClosedOrganisationMayDeleteTheLogin() {
+        Tenant tenant = Tenant.signedUp(base, "leaves");
+        tenant.join(base, "viewer", null);
+        succeeded(close(tenant, tenant.api()));
+        succeeded(tenant.api().post("/v1/me/actions/delete", Map.of("email", tenant.email())));
+    }
+
     private static Answer close(Tenant tenant, ApiClient caller) {
         String org = "/v1/orgs/" + tenant.org();
         return caller.post(org + "/actions/close", Map.of("name", tenant.api().get(org).text("name") + " "));

@@ -3,6 +3,8 @@ package io.penstock.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.billingapi.UseReports;
+import io.penstock.controlplane.task.DueTasks;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.BillingSamples;
 import io.penstock.controlplane.testing.PostgresResource;
@@ -84,15 +86,32 @@ class PlanChangeTest extends PlanTest {
     }
 
     @Test
+    void useIsReportedAgainWhileADowngradeIsScheduled() {
+        Tenant tenant = Tenant.signedUp(base, "reports");
+        move(tenant, PRO);
+        preview(tenant, FREE);
+        reserve(tenant, 20 * GIB);
+
+        UseReports reports = bean(UseReports.class);
+        reports.run(new DueTasks.Task(reports.kind(), tenant.org(), tenant.org(), "", 0));
+
+        assertThat(billing.calls().stream().filter(call -> call.path().endsWith("/in-use")).toList().getLast().body())
+                .asString(StandardCharsets.UTF_8)
+                .contains(Long.toString(20 * GIB));
+    }
+
+    @Test
     void forcedDowngradeKeepsTheStreamsAndHoldsWhatTheyTake() {
         Tenant tenant = Tenant.signedUp(base, "forced");
         move(tenant, PRO);
+        String idle = create(tenant, storage(2 * GIB));
         reserve(tenant, 40 * GIB);
 
         move(tenant, FREE);
 
-        awaitUsed(tenant, "storage_bytes", 40 * GIB);
-        assertThat(value(tenant, tenant.account(), STORAGE)).isEqualTo(15 * GIB);
+        awaitUsed(tenant, "storage_bytes", 42 * GIB);
+        assertThat(value(tenant, idle, STORAGE)).isEqualTo(2 * GIB);
+        assertThat(value(tenant, tenant.account(), STORAGE)).isEqualTo(13 * GIB);
     }
 
     @Test
@@ -139,7 +158,7 @@ class PlanChangeTest extends PlanTest {
     /** The new value of each limit that changes in the tenant's first account. */
     private Map<String, Long> preview(Tenant tenant, Map<String, Long> plan) {
         billing.on("GET", ".*/target", call -> TestingBilling.json(200, Map.of("limits", planLimits(plan), "plan_limits", planLimits(plan))));
-        billing.on("PUT", ".*/in-use", call -> TestingBilling.json(200, Map.of("scheduled", false)));
+        billing.on("PUT", ".*/in-use", call -> TestingBilling.json(200, Map.of("due_in_seconds", 3_600)));
         billing.on("GET", ".*/preview", call -> TestingBilling.json(200, BillingSamples.sample("SubscriptionPreview")));
         return succeeded(tenant.api().get("/v1/orgs/" + tenant.org() + "/subscription/preview?plan=other"))
                 .body()

@@ -13,8 +13,11 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Response;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 
 /** Lets the control plane compare an organisation's real use with another plan. */
 @Path("/internal/v1")
@@ -33,8 +36,8 @@ public class FitResource {
 
     record Measured(@NotNull Map<String, @NotNull Long> inUse) {}
 
-    /** The control plane keeps measuring while a change is scheduled. */
-    record Receipt(boolean scheduled) {}
+    /** The time until a scheduled change is next checked against the use; null if none will be. */
+    record Receipt(Long dueInSeconds) {}
 
     FitResource(Transactions transactions, Customers customers, Subscriptions subscriptions, Quotes quotes, Entitled entitled, Bodies bodies) {
         this.transactions = transactions;
@@ -64,7 +67,11 @@ public class FitResource {
         Receipt receipt = transactions.change(org, () -> {
             SubscriptionRow row = subscriptions.row(customers.get(org).orgId);
             row.inUse = measured.inUse();
-            return new Receipt(row.scheduledPlan != null && !row.scheduledForced);
+            if (row.scheduledPlan == null || row.scheduledForced) {
+                return new Receipt(null);
+            }
+            Instant due = Objects.requireNonNullElse(row.retryAt, row.scheduledAt);
+            return new Receipt(Duration.between(subscriptions.now(), due).toSeconds());
         });
         return Response.ok(receipt).build();
     }

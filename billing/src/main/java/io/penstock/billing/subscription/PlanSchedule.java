@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
@@ -126,7 +127,7 @@ public class PlanSchedule {
 
     private void applyScheduled(Customer customer, SubscriptionRow row, Instant now) {
         PlanVersion target = catalog.current().version(row.scheduledPlan, row.scheduledVersion);
-        List<Excess> excess = row.scheduledForced ? List.of() : excess(customer, row, target);
+        List<Excess> excess = row.scheduledForced ? List.of() : excess(row, target, Excess.needed(customer.used, row.inUse));
         if (excess.isEmpty()) {
             subscriptions.start(customer, row, target, row.retryAt == null ? row.scheduledAt : now, null);
             mail.changed(customer, row, target);
@@ -163,8 +164,18 @@ public class PlanSchedule {
         }
     }
 
+    /** Use that could not be measured does not prevent scheduling a downgrade. It does prevent applying it. */
     List<Excess> excess(Customer customer, SubscriptionRow row, PlanVersion target) {
-        return Excess.of(subscriptions.plan(row), target, entitled.overrides(customer.orgId), Excess.needed(customer.used, row.inUse));
+        Map<String, Long> needed = Excess.needed(customer.used, row.inUse);
+        boolean unmeasured = row.inUse != null && row.inUse.isEmpty();
+        if (unmeasured && target.price(customer.currency) < subscriptions.plan(row).price(customer.currency)) {
+            needed.keySet().retainAll(Set.of("accounts", "projects", "members"));
+        }
+        return excess(row, target, needed);
+    }
+
+    private List<Excess> excess(SubscriptionRow row, PlanVersion target, Map<String, Long> needed) {
+        return Excess.of(subscriptions.plan(row), target, entitled.overrides(row.orgId), needed);
     }
 
     /** When a downgrade to this plan, asked for now, takes effect. */

@@ -52,7 +52,7 @@ class SubscriptionRow {
     /** The cut-off with which usage was last rated; null if it never was. */
     Instant usageCutOff;
 
-    /** What is really in use of each limit, as last measured for a change of plan; null if it never was. */
+    /** What is really in use of each limit, as last measured for a change of plan; null if it never was, empty if that failed. */
     @JdbcTypeCode(SqlTypes.JSON)
     Map<String, Long> inUse;
 

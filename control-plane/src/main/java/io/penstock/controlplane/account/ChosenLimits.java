@@ -12,10 +12,15 @@ import java.util.stream.Collectors;
 public final class ChosenLimits {
     private ChosenLimits() {}
 
-    /** In an account of an earlier release, every limit that differs from the usual default counts as chosen. */
+    /** In an account of an earlier release, every limit that differs from that release's defaults counts as chosen. */
     public static Set<Limit> of(AccountEntity row, AccountLimits limits) {
         if (row.chosenLimits == null) {
-            return differing(AccountLimits.initial(), limits);
+            Set<Limit> unusual = differing(AccountLimits.initial(), limits);
+            // The second and third account on the Free plan got a quarter of the usual share.
+            Amounts usual = AccountShare.of(AccountLimits.initial());
+            Amounts own = AccountShare.of(limits);
+            unusual.removeIf(limit -> limit.pooled() && own.get(limit) == usual.get(limit) / 4);
+            return unusual;
         }
         List<String> names = List.of(row.chosenLimits.split(","));
         Set<Limit> chosen = EnumSet.allOf(Limit.class);

@@ -51,7 +51,9 @@ public final class Resizing {
                 if (sum(slots, needed) <= most) {
                     divide(slots, most, needed, slot -> slot.amount);
                 } else {
-                    divide(slots, most, Resizing::least, needed);
+                    // Half of the pool is divided evenly, so that an idle account stays usable.
+                    ToLongFunction<Slot> even = slot -> Math.max(least(slot), Math.min(slot.amount, most / 2 / slots.size()));
+                    divide(slots, most, even, slot -> Math.max(even.applyAsLong(slot), needed.applyAsLong(slot)));
                 }
             }
         }

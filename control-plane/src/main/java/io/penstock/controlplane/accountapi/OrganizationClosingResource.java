@@ -93,7 +93,9 @@ public class OrganizationClosingResource {
     }
 
     private void check(Scope scope, OrganizationClose form, List<AccountEntity> all) {
-        scope.require(Permission.ACCOUNTS_WRITE);
+        // A token must be allowed to delete everything that closing deletes.
+        List.of(Permission.ACCOUNTS_WRITE, Permission.STREAMS_WRITE, Permission.KV_WRITE, Permission.OBJECTS_WRITE)
+                .forEach(scope::require);
         if (!plain(form.name()).equals(plain(organizations.findById(scope.orgId()).name))) {
             throw ProblemException.invalidField(
                     ErrorCode.VALIDATION_FAILED, "name", "confirmation", "must be the organisation's name, to confirm");

@@ -169,7 +169,7 @@ public class PlanFitting implements DueHandler {
     }
 
     private void shrink(List<Drafted> all, Amounts allowed) {
-        Resizing.shrink(live(all), allowed.above(heldByDeleted(all)));
+        Resizing.shrink(live(all), allowed);
         // A deleted account cannot be edited, so with limits above the plan's it could never be restored.
         Amounts usual = AccountShare.of(AccountLimits.initial());
         for (Drafted one : all) {

@@ -68,7 +68,7 @@ public class SubscriptionResource {
     public Response put(@PathParam("org") String org, byte[] body) {
         SubscriptionPut form = bodies.read(body, SubscriptionPut.class);
         String path = TenantBilling.path(org, "subscription");
-        prepare(org, Permission.BILLING_WRITE, form.plan()).ifPresent(known -> reports.reportLater(org));
+        prepare(org, Permission.BILLING_WRITE, form.plan()).filter(UseReports.Outlook::lowers).ifPresent(known -> reports.reportLater(org));
         return billing.change(org, new Change("PUT", path, "subscription.changed", form, Map.of("plan", form.plan())));
     }
 

@@ -2,7 +2,6 @@ package io.penstock.controlplane.billingapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.account.AccountUse;
 import io.penstock.controlplane.accountapi.PlanFitting;
 import io.penstock.controlplane.accountservice.AccountService;
@@ -24,17 +23,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
 /**
  * Tells billing what an organisation really uses, so that unused limits do not hold up a downgrade. It reports when a smaller plan
- * is previewed or chosen, and then regularly until the change is made or withdrawn.
+ * is previewed or chosen, then daily, and shortly before the change is due.
  */
 @ApplicationScoped
 public class UseReports implements DueHandler {
     private static final Logger LOG = Logger.getLogger(UseReports.class);
     private static final String KIND = "plan.report_use";
-    private static final Duration INTERVAL = Duration.ofMinutes(15);
+    private static final long LEAD_SECONDS = Duration.ofMinutes(10).toSeconds();
+    private static final long MAX_WAIT_SECONDS = Duration.ofDays(1).toSeconds();
     private static final List<Limit> MEASURED = List.of(
             Limit.CONNECTIONS, Limit.STORAGE_BYTES, Limit.MEMORY_BYTES, Limit.STREAMS, Limit.CONSUMERS, Limit.IMPORTS, Limit.EXPORTS);
 
@@ -64,7 +65,7 @@ public class UseReports implements DueHandler {
     }
 
     /** The limits under another plan, and the accounts' use if that plan lowers any. */
-    record Outlook(Allowance target, Map<String, AccountUse.Use> measured) {}
+    record Outlook(Allowance target, boolean lowers, Map<String, AccountUse.Use> measured) {}
 
     /** Empty if billing does not know the plan, which the call that follows explains. */
     Optional<Outlook> beforeChoosing(String orgId, String plan) {
@@ -75,23 +76,23 @@ public class UseReports implements DueHandler {
         JsonNode body = read(answer);
         Allowance target = new Allowance(amounts(body.path("plan_limits")), amounts(body.path("limits")));
         Map<String, AccountUse.Use> measured = Map.of();
-        if (tenancy.runAs(orgId, scope -> fitting.lowers(scope, target))) {
+        boolean lowers = tenancy.runAs(orgId, scope -> fitting.lowers(scope, target));
+        if (lowers) {
+            Map<String, Long> inUse = Map.of();
             try {
                 measured = fitting.measure(orgId);
+                inUse = inUse(orgId, measured);
             } catch (ProblemException away) {
-                // An outage of the broker must not prevent a cancellation. Later reports correct this one.
+                // After an empty report billing accepts a cancellation, and applies it only once the use is known.
                 LOG.infof("the use of %s was not measured: %s", orgId, away.getMessage());
             }
-            report(orgId, measured);
+            report(orgId, inUse);
         }
-        return Optional.of(new Outlook(target, measured));
+        return Optional.of(new Outlook(target, lowers, measured));
     }
 
     void reportLater(String orgId) {
-        tenancy.runAs(orgId, scope -> {
-            due.add(scope, KIND, orgId, "", clock.instant().plus(INTERVAL));
-            return null;
-        });
+        reportIn(orgId, LEAD_SECONDS);
     }
 
     @Override
@@ -101,18 +102,31 @@ public class UseReports implements DueHandler {
 
     @Override
     public void run(DueTasks.Task task) {
-        if (billing.configured() && report(task.orgId(), fitting.measure(task.orgId()))) {
-            reportLater(task.orgId());
+        if (!billing.configured()) {
+            return;
+        }
+        String orgId = task.orgId();
+        JsonNode dueIn = report(orgId, inUse(orgId, fitting.measure(orgId))).path("due_in_seconds");
+        if (dueIn.isNumber()) {
+            reportIn(orgId, Math.clamp(dueIn.asLong() - LEAD_SECONDS, LEAD_SECONDS, MAX_WAIT_SECONDS));
         }
     }
 
-    /** Returns whether a scheduled change depends on further reports. */
-    private boolean report(String orgId, Map<String, AccountUse.Use> measured) {
+    private void reportIn(String orgId, long seconds) {
+        tenancy.runAs(orgId, scope -> {
+            due.add(scope, KIND, orgId, "", clock.instant().plusSeconds(seconds));
+            return null;
+        });
+    }
+
+    private Map<String, Long> inUse(String orgId, Map<String, AccountUse.Use> measured) {
         Amounts inUse = tenancy.runAs(orgId, scope -> fitting.inUse(scope, measured));
-        ObjectNode body = json.createObjectNode();
-        MEASURED.forEach(limit -> body.withObject("in_use").put(limit.code(), Amounts.toWire(inUse.get(limit))));
-        Billing.Call call = call("PUT", orgId, "in-use").withBody(body.toString().getBytes(StandardCharsets.UTF_8));
-        return read(billing.call(call)).path("scheduled").asBoolean();
+        return MEASURED.stream().collect(Collectors.toMap(Limit::code, limit -> Amounts.toWire(inUse.get(limit))));
+    }
+
+    private JsonNode report(String orgId, Map<String, Long> inUse) {
+        byte[] body = json.valueToTree(Map.of("in_use", inUse)).toString().getBytes(StandardCharsets.UTF_8);
+        return read(billing.call(call("PUT", orgId, "in-use").withBody(body)));
     }
 
     private Billing.Call call(String method, String orgId, String below) {

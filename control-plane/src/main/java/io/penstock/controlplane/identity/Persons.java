@@ -79,7 +79,7 @@ public class Persons {
         for (Organizations.Membership membership : joined) {
             tenancy.onOrganization(who, membership.id(), scope -> {
                 if (members.isLastOwner(scope, who.userId())) {
-                    if (members.count(scope) > 1) {
+                    if (members.count(scope) > 1 && !closing.isClosed(scope.orgId())) {
                         ownerless.add(scope.orgId());
                     } else if (accounts(scope) > 0) {
                         withAccounts.add(scope.orgId());
@@ -112,7 +112,7 @@ public class Persons {
         if (last) {
             closing.close(scope);
         }
-        members.removeDeleted(scope, who.userId(), !last);
+        members.removeDeleted(scope, who.userId(), !closing.isClosed(scope.orgId()));
         audit.success(
                 scope,
                 "member.removed",
@@ -123,7 +123,7 @@ public class Persons {
 
     private long accounts(Scope scope) {
         return ((Number) database.createNativeQuery(
-                                "select count(*) from account where org_id = ?1 and state <> 'deleted'")
+                                "select count(*) from account where org_id = ?1 and deleted_at is null")
                         .setParameter(1, scope.orgId())
                         .getSingleResult())
                 .longValue();

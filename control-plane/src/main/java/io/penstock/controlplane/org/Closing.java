@@ -23,6 +23,13 @@ public class Closing {
         this.clock = clock;
     }
 
+    public boolean isClosed(String orgId) {
+        return !database.createNativeQuery("select 1 from organization where id = ?1 and state = 'closed'")
+                .setParameter(1, orgId)
+                .getResultList()
+                .isEmpty();
+    }
+
     /** Does nothing if the organisation is closed already. */
     public void close(Scope scope) {
         int closed = database.createNativeQuery("update organization set state = 'closed', updated_at = ?2, version = version + 1"

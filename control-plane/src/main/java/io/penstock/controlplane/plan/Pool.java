@@ -1,6 +1,7 @@
 package io.penstock.controlplane.plan;
 
 import io.penstock.controlplane.billing.Billing;
+import io.penstock.controlplane.org.Closing;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Scope;
@@ -14,13 +15,15 @@ public class Pool {
     private final Entitlements entitlements;
     private final PooledAccounts accounts;
     private final Billing billing;
+    private final Closing closing;
     private final EntityManager database;
     private final Clock clock;
 
-    Pool(Entitlements entitlements, PooledAccounts accounts, Billing billing, EntityManager database, Clock clock) {
+    Pool(Entitlements entitlements, PooledAccounts accounts, Billing billing, Closing closing, EntityManager database, Clock clock) {
         this.entitlements = entitlements;
         this.accounts = accounts;
         this.billing = billing;
+        this.closing = closing;
         this.database = database;
         this.clock = clock;
     }
@@ -49,11 +52,7 @@ public class Pool {
 
     /** Refuses a change in a closed organisation. Under the lock, the answer stays true until the transaction ends. */
     public void requireOpen(String orgId) {
-        boolean closed = !database.createNativeQuery("select 1 from organization where id = ?1 and state = 'closed'")
-                .setParameter(1, orgId)
-                .getResultList()
-                .isEmpty();
-        if (closed) {
+        if (closing.isClosed(orgId)) {
             throw ProblemException.of(
                             ErrorCode.STATE_CONFLICT,
                             "The organisation is closed. Its invoices can still be read and paid. Start a new one for anything else.")
