@@ -16,11 +16,12 @@ export type AdvisorSettings = S['AdvisorSettings'];
 
 const OWN = ['advisor', 'findings', 'alerts'];
 
-export function useAdvisor(account: string) {
+export function useAdvisor(account: string, leastIntervalMs = 0) {
+  const live = useLiveInterval();
   return useQuery({
     queryKey: ['advisor', account],
     queryFn: async () => body(await api.GET('/v1/accounts/{account}/advisor', { params: { path: { account } } })),
-    refetchInterval: useLiveInterval(),
+    refetchInterval: live && Math.max(live, leastIntervalMs),
   });
 }
 

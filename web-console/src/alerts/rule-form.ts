@@ -13,6 +13,7 @@ export const FINDINGS: Record<FindingKind, string> = {
   refused_publishes: 'Publishes are refused unheard',
   no_replica_to_spare: 'No replica to spare',
   dead_letters_waiting: 'Waiting dead letters',
+  dead_letters_refused: 'Dead letters cannot be stored',
   origin_stalled: 'Stalled mirror or source',
   edge_site_disconnected: 'Disconnected edge site',
   redelivery_storm: 'Redelivery storm',

@@ -337,8 +337,9 @@ class AlertsTest extends ApiTest {
         assertThat(api.get(tenant.accountPath() + "/findings").body().findValuesAsText("kind"))
                 .containsExactly("dead_letters_waiting", "no_byte_limit");
         assertThat(PostgresResource.force("update advisor_state set omitted = 0 where findings like '%letters_waiting%'"
-                        + " or id in (select account_id from alert_rule where condition::jsonb ->> 'findings' like '%waiting%')"))
-                .as("rows that the previous release could not read")
+                        + " or id in (select account_id from alert_rule where condition::jsonb ->> 'findings' like '%waiting%'"
+                        + " or (name = 'dead' and condition::jsonb ->> 'stream' is null))"))
+                .as("rows that the previous release would fail on or misread")
                 .isZero();
     }
 

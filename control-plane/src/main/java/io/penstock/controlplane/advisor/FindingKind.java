@@ -20,6 +20,7 @@ public enum FindingKind {
     CREDENTIAL_UNUSED(Permission.CREDENTIALS_READ, Permission.CREDENTIALS_WRITE),
     CREDENTIAL_EXPIRING(Permission.CREDENTIALS_READ, Permission.CREDENTIALS_WRITE),
     DEAD_LETTERS_WAITING(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
+    DEAD_LETTERS_REFUSED(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
     ORIGIN_STALLED(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
     EDGE_SITE_DISCONNECTED(Permission.CREDENTIALS_READ, Permission.CREDENTIALS_WRITE);
 
@@ -41,7 +42,7 @@ public enum FindingKind {
 
     /** The previous release fails on reading these kinds, so they are stored apart from the others. */
     public boolean isIncident() {
-        return this == DEAD_LETTERS_WAITING || this == ORIGIN_STALLED || this == EDGE_SITE_DISCONNECTED;
+        return this == DEAD_LETTERS_WAITING || this == DEAD_LETTERS_REFUSED || this == ORIGIN_STALLED || this == EDGE_SITE_DISCONNECTED;
     }
 
     @JsonValue

@@ -78,22 +78,21 @@ final class IncidentRules {
         }
     }
 
-    /** Replaces the consumer's finding on stored dead letters, since this one is worse. */
     private static void unstored(ConsumerSample consumer, Verdicts verdicts) {
         JsonNode letters = consumer.status().path("dead_letters");
         long waiting = letters.path("waiting").asLong();
         String error = letters.path("error").asText("");
         if (waiting > 0 && !error.isEmpty()) {
             verdicts.found(incident(
-                    FindingKind.DEAD_LETTERS_WAITING,
+                    FindingKind.DEAD_LETTERS_REFUSED,
                     Severity.CRITICAL,
                     target(consumer),
                     "Dead letters cannot be stored",
                     "The consumer holds " + Figures.count(waiting, "failed message") + ": " + error,
                     List.of(Evidence.count("Not stored", waiting)),
                     "Give the dead-letter subject a stream with room. Until then the limits of their own stream can remove them."));
-        } else if (waiting > 0 || (!consumer.status().isObject() && consumer.lagMessages() > 0)) {
-            verdicts.undecided(FindingKind.DEAD_LETTERS_WAITING, target(consumer), "");
+        } else if (waiting > 0 || !consumer.status().isObject()) {
+            verdicts.undecided(FindingKind.DEAD_LETTERS_REFUSED, target(consumer), "");
         }
     }
 

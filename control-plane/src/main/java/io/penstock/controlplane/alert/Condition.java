@@ -63,20 +63,20 @@ record Condition(
 
     static Condition read(String stored, StoredJson json) {
         ObjectNode fields = json.read(stored, ObjectNode.class);
-        if (fields.has("all_findings")) {
-            fields.set("findings", fields.get("all_findings"));
-        }
-        return json.read(fields.toString(), Condition.class);
+        return json.read(fields.has("whole") ? fields.get("whole").toString() : stored, Condition.class);
     }
 
-    /** Leaves in {@code findings} only the kinds that the previous release can read. */
+    /** A condition with kinds that the previous release cannot read is nested in one without them. */
     String stored(StoredJson json) {
-        ObjectNode fields = json.read(json.write(this), ObjectNode.class);
-        if (findings.stream().anyMatch(FindingKind::isIncident)) {
-            fields.set("all_findings", fields.get("findings"));
-            fields.putPOJO("findings", findings.stream().filter(kind -> !kind.isIncident()).toList());
+        List<FindingKind> older = findings.stream().filter(kind -> !kind.isIncident()).toList();
+        if (older.equals(findings)) {
+            return json.write(this);
         }
-        return json.write(fields);
+        // An empty list means every kind, so it is paired with a name that no stream can have.
+        return json.write(json.read(json.write(this), ObjectNode.class)
+                .putPOJO("findings", older)
+                .put("stream", older.isEmpty() ? "." : stream)
+                .putPOJO("whole", this));
     }
 
     /** The subjects for which the condition may hold now. */

@@ -325,7 +325,7 @@ class ReviewTest {
         deadLetters = new DeadLetterCounts.Counted(Set.of("D"), List.of(), true);
         assertThat(check(withConsumer(3, "", ""))).isEmpty();
         check(withConsumer(4, "", "dead_letters:{waiting:1,error:'no stream takes it'}"));
-        assertThat(finding().severity()).isEqualTo(Finding.Severity.CRITICAL);
+        assertThat(finding().kind()).isEqualTo(FindingKind.DEAD_LETTERS_REFUSED);
     }
 
     @Test
