@@ -18,6 +18,7 @@ export type Delivery = S['AlertDelivery'];
 const RULES = ['alert-rules', 'alerts'];
 const CHANNELS = ['channels', 'deliveries'];
 const MOST = 500;
+const RULES_INTERVAL_MS = 30_000;
 
 export function useAlerts(account: string, state: 'open' | 'resolved') {
   return usePages(['alerts', account, state], async (page) =>
@@ -38,7 +39,8 @@ export function useRules(account: string) {
           body(await api.GET('/v1/accounts/{account}/alert-rules', { params: { path: { account }, query } })),
         )
       ).data,
-    refetchInterval: useLiveInterval(),
+    // The rules' warnings cost a reading of the broker.
+    refetchInterval: useLiveInterval() && RULES_INTERVAL_MS,
   });
 }
 

@@ -19,10 +19,6 @@ import java.util.function.Function;
 /** Says why a rule cannot fire in the account as it is now. Such a rule is accepted, since its stream may be made later. */
 @ApplicationScoped
 class RuleWarnings {
-    /** Names and limits only. What lies beyond these bounds causes no warning. */
-    private static final SampleBounds BOUNDS = new SampleBounds(
-            SampleBounds.QUICK.streams(), SampleBounds.QUICK.consumers(), 0, SampleBounds.QUICK.time());
-
     private final SampleReader reader;
 
     RuleWarnings(SampleReader reader) {
@@ -34,8 +30,12 @@ class RuleWarnings {
         if (conditions.stream().noneMatch(RuleWarnings::dependsOnStreams)) {
             return _ -> List.of();
         }
+        // Names and limits only. What lies beyond these bounds causes no warning.
+        SampleBounds quick = SampleBounds.QUICK;
+        int consumers = conditions.stream().anyMatch(RuleWarnings::dependsOnConsumers) ? quick.consumers() : 0;
+        SampleBounds bounds = new SampleBounds(quick.streams(), consumers, 0, quick.time());
         try {
-            SampleIndex sample = new SampleIndex(reader.streams(orgId, accountId, BOUNDS));
+            SampleIndex sample = new SampleIndex(reader.streams(orgId, accountId, bounds));
             return condition -> of(condition, sample).stream().toList();
         } catch (ProblemException unanswered) {
             return _ -> List.of();
@@ -58,7 +58,7 @@ class RuleWarnings {
         if (rule.stream() != null && streams.isEmpty()) {
             return missing("stream", rule.stream(), all.stream().map(StreamSample::name).toList());
         }
-        if (!streams.stream().allMatch(StreamSample::consumersComplete)) {
+        if (!streams.stream().allMatch(one -> dependsOnConsumers(rule) ? one.consumersComplete() : one.hasState())) {
             return Optional.empty();
         }
         List<String> consumers = streams.stream()
@@ -96,6 +96,10 @@ class RuleWarnings {
         return rule.stream() != null
                 || rule.consumer() != null
                 || (rule.metric() != null && rule.metric().hasLimit() && rule.metric().level() != Metric.Level.ACCOUNT);
+    }
+
+    private static boolean dependsOnConsumers(Condition rule) {
+        return rule.consumer() != null || rule.metric() == Metric.CONSUMER_ACK_PENDING;
     }
 
     private static boolean canMatch(Condition rule, FindingKind kind) {
