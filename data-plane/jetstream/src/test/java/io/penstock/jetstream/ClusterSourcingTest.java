@@ -74,4 +74,14 @@ class ClusterSourcingTest {
                     .endsWith("not supported until every server of the cluster is upgraded");
         }
     }
+
+    @Test
+    void mirrorsAnOriginWithConsumerLimits() {
+        cluster.awaitGroups(3);
+        cluster.create("O", 3, json("'consumer_limits':{'max_ack_pending':10,'inactive_threshold':5000000000}"));
+        cluster.api("STREAM.CREATE.M", json("{'name':'M','num_replicas':3,'mirror':{'name':'O'}}"));
+        cluster.publish("O.a", "1", "1");
+        cluster.nodes.run(5 * SECOND);
+        assertThat(cluster.info("M").at("/state/messages").asInt()).isOne();
+    }
 }

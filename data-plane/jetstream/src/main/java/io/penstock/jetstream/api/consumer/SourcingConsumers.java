@@ -1,5 +1,6 @@
 package io.penstock.jetstream.api.consumer;
 
+import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
@@ -41,7 +42,7 @@ public final class SourcingConsumers {
         ConsumerConfig config = asked;
         if (asked.direct() && asked.sourcing() && !asked.name().isEmpty()) {
             config = stream.config().retention() == RetentionPolicy.LIMITS
-                    ? asked.toBuilder().name(asked.name() + "-" + suffix.get()).build()
+                    ? withinLimits(asked, stream.config()).name(asked.name() + "-" + suffix.get()).build()
                     : asked.toBuilder()
                             .direct(false)
                             .durableName(asked.name())
@@ -61,6 +62,19 @@ public final class SourcingConsumers {
                 .optStartSeq(existing.config().optStartSeq())
                 .optStartTime(existing.config().optStartTime())
                 .build();
+    }
+
+    /** Fits a consumer without acknowledgements to the stream's {@code consumer_limits}, which would otherwise refuse it. */
+    private static ConsumerConfig.Builder withinLimits(ConsumerConfig asked, StreamConfig stream) {
+        ConsumerConfig.Builder fitted = asked.toBuilder();
+        var limits = stream.consumerLimits();
+        if (limits != null && limits.maxAckPending() > 0 && asked.ackPolicy() == AckPolicy.NONE) {
+            fitted.maxAckPending(-1);
+        }
+        if (limits != null && limits.inactiveThreshold() > 0) {
+            fitted.inactiveThreshold(Math.min(asked.inactiveThreshold(), limits.inactiveThreshold()));
+        }
+        return fitted;
     }
 
     /** Refuses a request that is meant for an earlier stream of this name. */
