@@ -13,6 +13,7 @@ import io.penstock.jetstream.TestingRegions.Client;
 import io.penstock.jetstream.TestingRegions.Region;
 import java.util.ArrayList;
 import java.util.List;
+import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -131,6 +132,32 @@ class RegionPromotionTest {
         assertThat(west.client.hasInterest("s.a")).isFalse();
         regions.cut(westRegion);
         assertThat(storedIn(west)).isEqualTo("S");
+    }
+
+    @Test
+    void aDryRunGetsThePromotionsRefusalsAndChangesNothing() {
+        west.stream("C", "'subjects':['c'],'allow_msg_counter':true");
+        east.stream("CM", "'mirror':{'name':'C'}");
+
+        assertThat(description(dryRun("CM", ""))).contains("counter stream");
+        assertThat(error(dryRun("M", "{\"subjects\":[\"c\"]}"))).isEqualTo(10065);
+        assertThat(dryRun("M", "").at("/config/subjects/0").asText()).isEqualTo("s.>");
+
+        assertThat(east.ok("STREAM.INFO.M", "").get("config").has("mirror")).isTrue();
+        assertThat(storedIn(east)).isEqualTo("S");
+    }
+
+    private JsonNode dryRun(String mirror, String body) {
+        var replies = north.subscribe(TestingMessage.MANAGEMENT_INBOX);
+        regions.run(SECOND);
+        north.client.publish(
+                "$JS.API.STREAM.CHECK_PROMOTE." + mirror,
+                TestingMessage.MANAGEMENT_INBOX,
+                TestingNode.headers(),
+                body.getBytes(StandardCharsets.UTF_8));
+        regions.run(2 * SECOND);
+        assertThat(replies).hasSize(1);
+        return TestingNode.json(replies.getFirst());
     }
 
     @Test

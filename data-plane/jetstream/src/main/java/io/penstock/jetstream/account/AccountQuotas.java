@@ -84,7 +84,7 @@ public final class AccountQuotas {
     /** Takes a place for one more consumer of a stream. */
     public void addConsumer(StreamConfig stream, Consumer<Hold> granted, Consumer<ApiError> refused) {
         Hold hold = new Hold();
-        take(hold, QuotaKey.consumers(limits.get(), stream), 1, () -> granted.accept(hold), refused);
+        take(hold, stream, QuotaKey.consumers(limits.get(), stream), 1, () -> granted.accept(hold), refused);
     }
 
     /** Takes room for a new stream that comes with so many bytes and consumers. */
@@ -93,8 +93,8 @@ public final class AccountQuotas {
         Hold hold = new Hold();
         QuotaKey space = QuotaKey.bytes(limits.get(), config);
         QuotaKey places = QuotaKey.consumers(limits.get(), config);
-        Runnable rest = () -> take(hold, places, consumers, () -> granted.accept(hold), refused);
-        take(hold, space, space.count(config, bytes), rest, refused);
+        Runnable rest = () -> take(hold, config, places, consumers, () -> granted.accept(hold), refused);
+        take(hold, config, space, space.count(config, bytes), rest, refused);
     }
 
     /** Takes the room that a stream needs beyond what it has, under another configuration. */
@@ -125,11 +125,11 @@ public final class AccountQuotas {
         counter.count(key, false, count -> {
             long amount = count.streams().getOrDefault(config.name(), 0L);
             boolean trimmed = key.resource() != QuotaKey.Resource.CONSUMERS && config.maxBytes() > 0;
-            take(hold, key, key.count(config, trimmed ? 0 : amount) - key.count(before, amount), granted, refused);
+            take(hold, config, key, key.count(config, trimmed ? 0 : amount) - key.count(before, amount), granted, refused);
         });
     }
 
-    private void take(Hold hold, QuotaKey key, long amount, Runnable granted, Consumer<ApiError> refused) {
+    private void take(Hold hold, StreamConfig stream, QuotaKey key, long amount, Runnable granted, Consumer<ApiError> refused) {
         if (amount <= 0 || key.limit(limits.get()) < 0) {
             granted.run();
             return;
@@ -142,16 +142,9 @@ public final class AccountQuotas {
                 granted.run();
             } else {
                 hold.release();
-                refused.accept(error(key));
+                JetStreamLimits now = limits.get();
+                refused.accept(key.resource() == QuotaKey.Resource.CONSUMERS ? LimitErrors.consumers(now, key.limit(now)) : LimitErrors.bytes(now, stream, amount, quota.room()));
             }
         });
-    }
-
-    private static ApiError error(QuotaKey key) {
-        return switch (key.resource()) {
-            case MEMORY -> JsError.MEMORY_RESOURCES_EXCEEDED.of();
-            case STORAGE -> JsError.STORAGE_RESOURCES_EXCEEDED.of();
-            case CONSUMERS -> JsError.MAXIMUM_CONSUMERS_LIMIT.of();
-        };
     }
 }

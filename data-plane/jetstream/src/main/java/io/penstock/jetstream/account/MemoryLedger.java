@@ -60,12 +60,8 @@ public final class MemoryLedger {
                 return null;
             }
             refusals.incrementAndGet();
-            ApiError plain = JsError.INSUFFICIENT_RESOURCES.of();
             String where = fits ? "on another server of the cluster" : "(" + bytes.get() + " bytes)";
-            return new ApiError(
-                    plain.code(),
-                    plain.errCode(),
-                    plain.description() + ": the account holds its share of the server's memory " + where
+            return LimitErrors.explain(JsError.INSUFFICIENT_RESOURCES, "the account holds its share of the server's memory " + where
                             + "; delete or purge streams or consumers");
         }
     }

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.account;
 
+import io.penstock.protocol.jetstream.JsException;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.protocol.jetstream.JsError;
@@ -44,7 +45,7 @@ public final class Resources {
     /**
      * Sees to it that there is room for the messages of a stream that comes from a backup.
      *
-     * @throws io.penstock.protocol.jetstream.JsException when there is not
+     * @throws JsException when there is not
      */
     public static void checkRestore(AccountContext account, StreamConfig config, long bytes) {
         boolean memory = config.storage() == StorageType.MEMORY;
@@ -54,11 +55,15 @@ public final class Resources {
         }
         JetStreamOptions options = account.loopContext().options();
         account.loopContext().settle();
-        long used = used(account, config) + bytes * times(account, config);
+        long used = used(account, config);
+        long needed = bytes * times(account, config);
         long accountMax = memory ? limits.memoryBytes() : limits.storageBytes();
         long all = account.node().storedBytes(memory);
         long serverMax = memory ? options.maxMemory() : options.maxStorage();
-        if ((accountMax >= 0 && used > accountMax) || (serverMax >= 0 && all + bytes > serverMax)) {
+        if (accountMax >= 0 && used + needed > accountMax) {
+            throw new JsException(LimitErrors.bytes(account.limits(), config, needed, accountMax - used));
+        }
+        if (serverMax >= 0 && all + bytes > serverMax) {
             throw (memory ? JsError.MEMORY_RESOURCES_EXCEEDED : JsError.STORAGE_RESOURCES_EXCEEDED).raise();
         }
     }

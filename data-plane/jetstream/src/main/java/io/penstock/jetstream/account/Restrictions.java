@@ -11,8 +11,7 @@ public final class Restrictions {
     private Restrictions() {}
 
     public static ApiError error(Restriction restriction) {
-        ApiError plain = JsError.ACCOUNT_RESOURCES_EXCEEDED.of();
-        return new ApiError(plain.code(), plain.errCode(), plain.description() + ": " + restriction.describe());
+        return LimitErrors.explain(JsError.ACCOUNT_RESOURCES_EXCEEDED, restriction.describe());
     }
 
     /**

@@ -28,6 +28,7 @@ public final class ApiSubjects {
             "CANCEL_MOVE.",
             "CHECK_CREATE.",
             "CHECK_UPDATE.",
+            "CHECK_PROMOTE.",
             "PROMOTE.");
 
     /** Requests of the catalog whose outcome depends on what was published before. */

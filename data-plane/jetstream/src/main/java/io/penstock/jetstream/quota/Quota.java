@@ -94,6 +94,11 @@ public final class Quota {
         held += amount;
     }
 
+    /** What was free at the last decision. */
+    public long room() {
+        return lastRoom;
+    }
+
     public long held() {
         return held;
     }
@@ -148,6 +153,7 @@ public final class Quota {
                 break;
             }
             refused |= !fits;
+            lastRoom = free;
             tell(queue.remove().request(), fits);
         }
         spare = most < 0 ? 0 : granted;

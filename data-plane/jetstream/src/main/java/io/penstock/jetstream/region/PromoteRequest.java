@@ -3,6 +3,7 @@ package io.penstock.jetstream.region;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.penstock.jetstream.account.RemoteStreams;
 import io.penstock.jetstream.api.request.Calls;
+import io.penstock.jetstream.api.request.DryRun;
 import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.protocol.Subjects;
@@ -29,7 +30,8 @@ final class PromoteRequest {
             throw JsError.INVALID_JSON.raise(e.getMessage());
         }
         StreamConfig config = promoted(stream, subjects == null ? List.of() : subjects, remote);
-        String subject = "$JS.API.STREAM.UPDATE." + Subjects.fromUtf8(stream.name());
+        String verb = DryRun.asked(call) ? "CHECK_UPDATE." : "UPDATE.";
+        String subject = "$JS.API.STREAM." + verb + Subjects.fromUtf8(stream.name());
         return new ApiCall(
                 call.account(),
                 subject,

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.stream;
 
+import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.jetstream.account.AccountContext;
@@ -31,7 +32,7 @@ final class PublishLimits {
             return Restrictions.error(restriction);
         }
         if (verdict == StreamQuota.Verdict.REFUSED) {
-            return JsError.ACCOUNT_RESOURCES_EXCEEDED.of();
+            return LimitErrors.full(account.limits());
         }
         StreamConfig config = stream.config();
         JetStreamLimits limits = Resources.limits(account, config.numReplicas());
@@ -41,7 +42,7 @@ final class PublishLimits {
         }
         boolean granted = verdict == StreamQuota.Verdict.GRANTED;
         if (limits != null && !granted && exceedsAccount(account, config, limits)) {
-            return JsError.ACCOUNT_RESOURCES_EXCEEDED.of();
+            return LimitErrors.full(account.limits());
         }
         if (exceedsServer(account, stream, size)) {
             return JsError.INSUFFICIENT_RESOURCES.of();

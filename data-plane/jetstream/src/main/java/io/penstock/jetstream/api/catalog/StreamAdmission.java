@@ -1,5 +1,6 @@
 package io.penstock.jetstream.api.catalog;
 
+import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.account.Restrictions;
@@ -125,18 +126,19 @@ public final class StreamAdmission {
         // A stream that is scaled is a new one to the other tier.
         boolean enters = before == null || (tiered && before.numReplicas() != config.numReplicas());
         if (enters && limits.streams() > 0 && reserved.streams() >= limits.streams()) {
-            throw JsError.MAXIMUM_STREAMS_LIMIT.raise();
+            throw new JsException(LimitErrors.streams(account.limits(), limits.streams()));
         }
         if (config.maxConsumers() > 0 && limits.consumers() > 0 && config.maxConsumers() > limits.consumers()) {
-            throw JsError.MAXIMUM_CONSUMERS_LIMIT.raise();
+            throw new JsException(LimitErrors.consumers(account.limits(), limits.consumers()));
         }
         boolean memory = config.storage() == StorageType.MEMORY;
         long most = memory ? limits.memoryBytes() : limits.storageBytes();
         long wanted = config.maxBytes() > 0 ? reservation(config, tiered) : enters ? 1 : 0;
         // An account above a limit that was lowered may still make changes that reserve no more.
         boolean grows = enters || wanted > reservation(before, tiered);
-        if (grows && most >= 0 && wanted > most - (memory ? reserved.reservedMemory() : reserved.reservedStorage())) {
-            throw noRoom(config);
+        long left = most - (memory ? reserved.reservedMemory() : reserved.reservedStorage());
+        if (grows && most >= 0 && wanted > left) {
+            throw new JsException(LimitErrors.bytes(account.limits(), config, wanted, left));
         }
         ApiError noMemory = before == null ? account.context().memoryRefusal(0) : null;
         if (noMemory != null) {

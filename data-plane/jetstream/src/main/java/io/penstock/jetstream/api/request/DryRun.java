@@ -6,7 +6,7 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import java.util.Map;
 
 /**
- * Lets the control plane ask whether a create or update would succeed. The request passes through the checks of the real one and is
+ * Lets the control plane ask whether a create, update or promotion would succeed. The request passes through the checks of the real one and is
  * answered with the configuration that would be stored, before anything is proposed.
  *
  * <p>It has subjects of its own because a node that does not know a header would ignore it and make the change.
@@ -18,6 +18,7 @@ public final class DryRun {
     private static final Map<String, String> REQUESTS = Map.of(
             "CREATE.", "$JS.API.STREAM.CREATE.",
             "UPDATE.", "$JS.API.STREAM.UPDATE.",
+            "PROMOTE.", "$JS.API.STREAM.PROMOTE.",
             "CONSUMER.", "$JS.API.CONSUMER.CREATE.");
 
     private DryRun() {}

@@ -1,0 +1,82 @@
+package io.penstock.jetstream.account;
+
+import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.jetstream.config.MetadataFlag;
+import io.penstock.jetstream.quota.QuotaKey;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.StorageType;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+
+/**
+ * Refusals by an account's limits. An account with pooled limits gets figures and a remedy after nats-server's text. Any
+ * other account gets that text alone.
+ */
+public final class LimitErrors {
+    private static final String[] UNITS = {"B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"};
+    private static final String RAISE = ", or raise the account's limit in the console";
+
+    /** Has no figures, because the publisher may belong to an importing account. */
+    private static final ApiError FULL = explain(
+            JsError.ACCOUNT_RESOURCES_EXCEEDED,
+            "stored messages and reserved max_bytes fill the account's limit (see nats account info); delete messages"
+                    + RAISE);
+
+    private LimitErrors() {}
+
+    /** The refusal of a publish. */
+    public static ApiError full(JetStreamLimits limits) {
+        return isPooled(limits) ? FULL : JsError.ACCOUNT_RESOURCES_EXCEEDED.of();
+    }
+
+    public static ApiError streams(JetStreamLimits limits, long limit) {
+        return count(JsError.MAXIMUM_STREAMS_LIMIT, limits, limit, "delete a stream or bucket");
+    }
+
+    public static ApiError consumers(JetStreamLimits limits, long limit) {
+        return count(JsError.MAXIMUM_CONSUMERS_LIMIT, limits, limit, "use fewer consumers");
+    }
+
+    private static ApiError count(JsError error, JetStreamLimits limits, long limit, String remedy) {
+        return isPooled(limits) ? explain(error, "the account's limit is " + limit + "; " + remedy + RAISE) : error.of();
+    }
+
+    /** The refusal of a stream that needs more bytes than are left. Both amounts are counted as the limit is. */
+    public static ApiError bytes(JetStreamLimits limits, StreamConfig stream, long needed, long left) {
+        JsError error = stream.storage() == StorageType.MEMORY
+                ? JsError.MEMORY_RESOURCES_EXCEEDED
+                : JsError.STORAGE_RESOURCES_EXCEEDED;
+        if (!isPooled(limits)) {
+            return error.of();
+        }
+        QuotaKey key = QuotaKey.bytes(limits, stream);
+        boolean perReplica = key.tier() == 0 && stream.numReplicas() > 1;
+        String text = (perReplica ? stream.numReplicas() + " replicas need " : "the stream needs ")
+                + (needed > 1 ? size(needed, RoundingMode.UP) : "room") + ", and at most " + size(left, RoundingMode.DOWN)
+                + " of the account's " + size(key.limit(limits), RoundingMode.HALF_UP)
+                + " is left; " + (stream.maxBytes() > 0 ? "lower max_bytes, " : "") + "shrink another stream" + RAISE;
+        if (perReplica && stream.numReplicas() == limits.minReplicas()) {
+            text += ". Streams of this account get at least " + limits.minReplicas()
+                    + " replicas unless their metadata has " + MetadataFlag.SINGLE_REPLICA.key() + "=true";
+        }
+        return explain(error, text);
+    }
+
+    /** The error with a cause after its usual text. */
+    static ApiError explain(JsError error, String cause) {
+        return new ApiError(error.httpCode(), error.code(), error.template() + ": " + cause);
+    }
+
+    private static boolean isPooled(JetStreamLimits limits) {
+        return limits != null && limits.pooled();
+    }
+
+    private static String size(long bytes, RoundingMode rounding) {
+        int power = (63 - Long.numberOfLeadingZeros(Math.max(1, bytes))) / 10;
+        BigDecimal amount =
+                BigDecimal.valueOf(Math.max(0, bytes)).divide(BigDecimal.valueOf(1L << (10 * power)), 2, rounding);
+        return amount.stripTrailingZeros().toPlainString() + " " + UNITS[power];
+    }
+}
