@@ -8,6 +8,7 @@ import io.penstock.broker.Broker;
 import io.penstock.broker.BrokerEvents;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
+import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.Management;
 import io.penstock.broker.ratelimit.RateLimit;
 import java.time.InstantSource;
@@ -32,7 +33,7 @@ final class SystemEvents implements BrokerEvents {
     private static final String RATE_LIMITED_TYPE = "io.penstock.server.advisory.v1.rate_limited";
     private static final String ACCOUNT_AUTH_ERROR = "$SYS.ACCOUNT.CLIENT.AUTH.ERR";
 
-    /** In the account itself; the users of the managed service may not subscribe to {@code $SYS.>}. */
+    /** In the account itself. */
     private static final String RATE_LIMITED = "$PENSTOCK.ADVISORY.RATE_LIMITED";
 
     private static final byte[] NO_HEADERS = {};
@@ -86,6 +87,22 @@ final class SystemEvents implements BrokerEvents {
             String reply = connection.identity().management() ? Management.INBOX_PREFIX + "event" : null;
             ReplySender.publish(system, subject, reply, NO_HEADERS, Json.bytes(body.get()));
         }
+        if (!connection.identity().management() && watchesItself(connection.account(), event)) {
+            ObjectNode own = body.get();
+            own.withObjectProperty("client").remove("jwt");
+            ReplySender.publish(connection.account(), subject, NO_HEADERS, Json.bytes(own));
+        }
+    }
+
+    /** Whether a tenant of the managed service subscribes to this event, as {@code nats events} does. A subscription to {@code >} does not count. */
+    private static boolean watchesItself(Account account, String event) {
+        var policy = account.jetStream();
+        String subject = accountSubject(account, event);
+        if (policy == null || !policy.managed() || !account.hasInterest(subject)) {
+            return false;
+        }
+        var client = account.internalClient(ConnectionKind.SYSTEM);
+        return client.hasSubscription(subject) || client.hasSubscription("$SYS.ACCOUNT.*." + event);
     }
 
     private String serverSubject(String event) {
