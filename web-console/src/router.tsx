@@ -1,5 +1,6 @@
 import { createRoute, createRouter, lazyRouteComponent, type RouterHistory } from '@tanstack/react-router';
 import { orgRoutes, staffRoutes } from './billing-routes';
+import { helpRoutes } from './help/routes';
 import { root } from './root-route';
 import type { DeadLetterFilter } from './lib/dead-letters';
 import { bucketRoutes } from './routes/buckets';
@@ -13,7 +14,7 @@ import { account, stream, streams } from './routes/parents';
 import { streamCreate, streamEdit } from './routes/stream-forms';
 import { streamList } from './routes/stream-list';
 import { snapshotList } from './snapshots/route';
-import { secondFactor, ssoStart } from './sign-in/routes';
+import { profile, secondFactor, ssoStart } from './sign-in/routes';
 import { tabSearch } from './routes/tab-search';
 
 export interface Crumb {
@@ -175,8 +176,10 @@ const routeTree = root.addChildren([
   forgotPassword,
   resetPassword,
   signedOut,
+  profile,
   secondFactor,
   ssoStart,
+  ...helpRoutes,
   orgRoutes,
   staffRoutes,
   account.addChildren([

@@ -7,6 +7,7 @@ import { clusterOf } from './cluster-routes';
 import { BucketRoutes } from './bucket-routes';
 import { DeadLetterRoutes } from './dead-letter-routes';
 import { streamOffers, streamShares } from './mirror-routes';
+import { apiDocument, OPERATOR_LINKS } from './help-routes';
 import { OrgRoutes } from './org-routes';
 import { SharingRoutes } from './sharing-routes';
 import { passwordReset, signUp } from './signup-routes';
@@ -106,6 +107,9 @@ export class TestingApi {
   private route(call: Call): Answer {
     const [root, kind] = call.parts;
     if (root === 'auth') return this.auth(call);
+    if (kind === 'links') return [200, OPERATOR_LINKS];
+    if (kind === 'openapi.json') return apiDocument();
+    if (kind === 'plans') return this.billing.plans();
     if (kind === 'signup') return signUp(this.state, call);
     if (kind === 'invitations' && call.parts[2] === 'preview') return this.people.invitation(call);
     if (kind === 'password-reset') return passwordReset(call);
@@ -123,8 +127,6 @@ export class TestingApi {
         return this.billing.org(call) ?? this.orgs(call);
       case 'regions':
         return regionList(this.state);
-      case 'plans':
-        return this.billing.plans();
       case 'staff':
         return new StaffRoutes(this.state.billing, this.billing, this.balancer).answer(call);
       case 'projects':

@@ -49,7 +49,7 @@ export interface TestingStream {
   /** Messages and bytes told by the API where they are more than what is held here. */
   told?: { messages: number; bytes: number };
   consumers: Map<string, Consumer>;
-  /** Of each consumer that has messages out for ack. */
+  /** Of each consumer that has unacknowledged messages. */
   pending: PendingMessage[];
   schedules: Map<string, Schedule>;
   counters: Map<string, bigint>;

@@ -45,6 +45,8 @@ console:
   # Also takes nodePort, loadBalancerClass and loadBalancerSourceRanges, as do the Services below.
   service: {type: LoadBalancer, externalTrafficPolicy: Local, annotations: {}}
   proxyProtocol: false
+  # Your own pages, linked from sign-up, help and errors. Each is an https:// or mailto: address.
+  links: {support: "", status: "", terms: "", privacy: ""}
 
 # NATS clients.
 client:

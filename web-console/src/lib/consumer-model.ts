@@ -32,6 +32,8 @@ export interface ConsumerForm {
   maxAckPending: string;
   deadLetters: boolean;
   deadSubject: string;
+  /** The region in the default names of dead letters; empty for the plain names. */
+  deadRegion: string;
   keyToken: string;
   sample: string;
   replay: 'instant' | 'original';
@@ -75,6 +77,7 @@ export const EMPTY_CONSUMER: ConsumerForm = {
   maxAckPending: '1000',
   deadLetters: false,
   deadSubject: '',
+  deadRegion: '',
   keyToken: '',
   sample: '',
   replay: 'instant',
@@ -130,8 +133,8 @@ export function consumerReadings(form: ConsumerForm) {
   };
 }
 
-export function deadLetterSubject({ deadSubject, stream, name }: ConsumerForm): string {
-  return deadSubject || `dead.${stream}.${name || 'NAME'}`;
+export function deadLetterSubject({ deadSubject, deadRegion, stream, name }: ConsumerForm): string {
+  return deadSubject || `dead${deadRegion && `-${deadRegion}`}.${stream}.${name || 'NAME'}`;
 }
 
 const keepsDeadLetters = (form: ConsumerForm) => form.deadLetters && (form.ack === 'explicit' || form.ack === 'all');
@@ -230,6 +233,7 @@ export function fromConsumer(consumer: Consumer): ConsumerForm {
     maxAckPending: countText(consumer.max_ack_pending),
     deadLetters: Boolean(consumer.dead_letter_subject),
     deadSubject: consumer.dead_letter_subject ?? '',
+    deadRegion: '',
     keyToken: countText(consumer.key_token),
     sample: (consumer.sample_freq ?? '').replace('%', ''),
     replay: consumer.replay_policy,

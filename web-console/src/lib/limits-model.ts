@@ -33,7 +33,7 @@ export const LIMITS: readonly LimitRow[] = [
   { field: 'js.memory_bytes', name: 'Storage in memory', effect: 'Publishing to memory streams is refused.', size: true },
   { field: 'js.streams', name: 'Streams', effect: 'New streams and buckets are refused.', size: false },
   { field: 'js.consumers', name: 'Consumers', effect: 'New consumers are refused.', size: false },
-  { field: 'js.max_ack_pending', name: 'Out for ack, a consumer', effect: 'Larger values are refused.', size: false },
+  { field: 'js.max_ack_pending', name: 'Unacknowledged per consumer', effect: 'Larger values are refused.', size: false },
   { field: 'js.storage_max_stream_bytes', name: 'Largest stream on file', effect: 'Larger streams are refused.', size: true },
   { field: 'js.memory_max_stream_bytes', name: 'Largest stream in memory', effect: 'Larger streams are refused.', size: true },
   { field: 'exports', name: 'Exports', effect: 'New exports are refused.', size: false },

@@ -89,10 +89,10 @@ export function OverviewPage() {
               {sync ? (
                 <span>
                   {sync.state === 'synced'
-                    ? `Claims in sync, generation ${sync.observed_generation}`
+                    ? 'All settings are in effect'
                     : sync.state === 'syncing'
-                      ? `Claims on their way to the broker, generation ${sync.observed_generation} of ${sync.desired_generation}`
-                      : 'Claims not in sync'}
+                      ? 'Applying your latest changes'
+                      : 'Your latest changes are not in effect'}
                 </span>
               ) : null}
             </>
@@ -108,8 +108,8 @@ export function OverviewPage() {
       {account.error && data ? (
         <Reconnecting query={{ ...account, error: asApiError(account.error) }} />
       ) : sync?.state === 'failed' ? (
-        <Note tone="fault" title="The broker does not have the newest claims of this account.">
-          Since {fromNow(sync.since, now)}, generation {sync.observed_generation} of {sync.desired_generation}. {sync.last_error ?? ''} It is tried again by itself; credentials issued before keep working.
+        <Note tone="fault" title="The broker does not have the latest settings of this account.">
+          This began {fromNow(sync.since, now)}. {sync.last_error ?? ''} It is tried again by itself; credentials issued before keep working.
         </Note>
       ) : null}
       {account.error && !data ? <ErrorPanel what="The account could not be read" error={asApiError(account.error)} onRetry={() => void account.refetch()} /> : null}

@@ -61,6 +61,9 @@ export function BucketHead({ account, kind, bucket, blocked }: { account: string
             <Link to="/accounts/$account/streams/$stream" params={{ account, stream: bucket.stream_name }}>
               Stream behind it
             </Link>
+            <Link to="/accounts/$account/streams/$stream" params={{ account, stream: bucket.stream_name }} search={{ tab: 'snapshots' }}>
+              Snapshots
+            </Link>
             {kind === 'kv' ? (
               <Link to="/accounts/$account/streams/$stream" params={{ account, stream: bucket.stream_name }} search={{ tab: 'sharing' }}>
                 Share for mirroring

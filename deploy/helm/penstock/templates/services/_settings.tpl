@@ -86,6 +86,11 @@ values:
   QUARKUS_OIDC_AUTH_SERVER_URL: {{ printf "%s/realms/penstock" $keycloak | quote }}
   QUARKUS_KEYCLOAK_ADMIN_CLIENT_SERVER_URL: {{ $keycloak | quote }}
   PENSTOCK_IDENTITY_URL: {{ regexFind "^[a-z]+://[^/]+" $keycloak | quote }}
+  {{- range $name, $address := .Values.console.links }}
+  {{- if $address }}
+  PENSTOCK_LINKS_{{ upper $name }}: {{ $address | quote }}
+  {{- end }}
+  {{- end }}
   PENSTOCK_TLS_REQUIRED: true
   PENSTOCK_CLIENT_URLS: "tls://{{ .Values.client.host }}:{{ .Values.client.port }}"
   {{- if .Values.websocket.enabled }}

@@ -57,8 +57,8 @@ class MigrationTest {
             statement.execute("insert into stream_record (account_id, name, org_id, deletion_protection)"
                     + " values ('acct_1', 'A', 'org_1', true), ('acct_1', 'B', 'org_1', true)");
             flyway(url).load().migrate();
-            assertThat(one(statement, "select string_agg(kind || ' ' || ref, ',') from due_task"))
-                    .isEqualTo("streams.protect acct_1");
+            assertThat(one(statement, "select string_agg(kind || ' ' || ref, ',' order by kind) from due_task"))
+                    .isEqualTo("account.sign acct_1,streams.protect acct_1");
             Entitlement entitlement = new ObjectMapper()
                     .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
                     .readValue(one(statement, "select document from entitlement"), Entitlement.class);

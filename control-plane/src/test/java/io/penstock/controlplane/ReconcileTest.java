@@ -83,7 +83,7 @@ class ReconcileTest extends ApiTest {
             assertThat(List.of("$SYS.REQ.SERVER.PING.CONNZ", "$SYS.REQ.ACCOUNT.PING.CONNZ"))
                     .noneMatch(subject -> SubjectPatterns.isWithin(subject, denied.asText()));
         }
-        assertThat(template.at("/subscribe/deny").toString()).contains("$SYS.>");
+        assertThat(template.at("/subscribe/deny").toString()).contains("$SYS.REQ.>");
     }
 
     @Test

@@ -64,7 +64,7 @@ class ResourcesTest extends ApiTest {
                 () -> accountService.account(tenant.account()).mappings().has("old.*") ? tenant : null);
         JsonNode sent = accountService.account(tenant.account()).defaultPermissions();
         assertThat(sent.at("/publish/allow/0").asText()).isEqualTo("a.>");
-        assertThat(sent.at("/subscribe/deny/0").asText()).isEqualTo("$SYS.>");
+        assertThat(sent.at("/subscribe/deny/0").asText()).isEqualTo("$SYS.REQ.>");
 
         Map<String, Object> reset = new HashMap<>();
         reset.put("mappings", null);

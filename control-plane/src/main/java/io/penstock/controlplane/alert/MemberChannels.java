@@ -20,6 +20,6 @@ public class MemberChannels {
         rows.lock(scope.orgId());
         List<ChannelEntity> own = rows.list("orgId = ?1 and type = ?2 and confirmed = false and lower(target) = lower(?3)",
                 scope.orgId(), ChannelEntity.Type.EMAIL, former);
-        own.forEach(row -> channels.update(scope, row, null, present, null));
+        own.forEach(row -> channels.update(scope, row, null, new Destinations.Destination(present, null), null));
     }
 }

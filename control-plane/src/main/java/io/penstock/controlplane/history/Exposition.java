@@ -129,7 +129,7 @@ final class Exposition {
                     labels,
                     SeriesValues.number(consumer.lagMessages()));
             gauge("consumer_lag_seconds", "Age of the oldest unacknowledged message.", labels, consumer.lagSeconds());
-            gauge("consumer_ack_pending_messages", "Messages out for ack.", labels, consumer.numAckPending());
+            gauge("consumer_ack_pending_messages", "Unacknowledged messages.", labels, consumer.numAckPending());
             gauge("consumer_waiting_pulls", "Pull requests that wait.", labels, consumer.numWaiting());
             gauge("consumer_health", "0 fault, 1 watch, 2 held, 3 steady.", labels, level(consumer.health()));
             Counters counted = snapshot.counters().get(consumer.key().text());

@@ -51,7 +51,7 @@ public record Standing(
         return state == State.SUSPENDED || state == State.PENDING_DELETION;
     }
 
-    boolean refusesGrowth() {
+    public boolean refusesGrowth() {
         return state == State.RESTRICTED || suspended();
     }
 

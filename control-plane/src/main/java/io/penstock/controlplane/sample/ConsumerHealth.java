@@ -37,7 +37,7 @@ public final class ConsumerHealth {
                         blocked,
                         reason,
                         "All " + Health.count(info.path("num_ack_pending").asLong())
-                                + " messages it may hold are out for ack");
+                                + " messages it may hold are unacknowledged");
             default -> new Health(State.WATCH, reason, "Stuck: " + reason.replace('_', ' '));
         };
     }

@@ -1,5 +1,11 @@
 package io.penstock.controlplane.schedule;
 
+import io.penstock.controlplane.stream.PublishChecks;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.schedule.Timing;
+import io.penstock.protocol.schedule.TimeZones;
 import io.penstock.controlplane.broker.HeaderText;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
@@ -71,6 +77,22 @@ final class ScheduleForm {
                 form.subject(),
                 headers,
                 Publishing.payload("payload", Objects.requireNonNullElse(form.payload(), ""), form.encoding()));
+    }
+
+    /** For dry runs: the broker's checks of the headers that {@link #draft} leaves to it, with the broker's own parser. */
+    static void requireAccepted(StreamAccess.Found stream, Draft draft, Instant now) {
+        String zone = draft.headers().get(TIME_ZONE);
+        if (zone != null && TimeZones.find(zone) == null) {
+            throw PublishChecks.refusal("the time zone is no IANA name, such as Europe/Berlin");
+        }
+        Timing timing = Timing.parse(draft.headers().get(PATTERN), zone != null);
+        if (timing == null || timing.after(GoTime.nanos(now), ZoneOffset.UTC) == Timing.NEVER) {
+            throw PublishChecks.refusal("the pattern is invalid, never fires, or takes no time zone");
+        }
+        String source = draft.headers().get(SOURCE);
+        if (source != null && (!stream.takes(source) || source.equals(draft.subject()) || source.equals(draft.headers().get(TARGET)))) {
+            throw PublishChecks.refusal("the source must be a subject of the stream other than the schedule's and the target");
+        }
     }
 
     static boolean isSchedule(Messages.Message message) {

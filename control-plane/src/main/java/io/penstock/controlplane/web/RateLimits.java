@@ -74,6 +74,7 @@ public class RateLimits {
             boolean secret = path.endsWith("/credentials")
                     || path.endsWith("/tokens")
                     || path.endsWith("/actions/issue")
+                    || path.startsWith("/v1/me/actions/")
                     || path.matches(".*/tokens/[^/]+/actions/rotate");
             return secret ? SECRET : WRITE;
         }
