@@ -10,5 +10,8 @@ export const OPERATOR_LINKS = {
 };
 
 export function apiDocument(): Answer {
-  return [200, JSON.parse(readFileSync(join(import.meta.dirname, '../../control-plane/src/main/openapi/openapi.json'), 'utf8'))];
+  return [
+    200,
+    JSON.parse(readFileSync(join(import.meta.dirname, '../../control-plane/src/main/openapi/openapi.json'), 'utf8')),
+  ];
 }

@@ -38,7 +38,10 @@ export async function certifiedProvider(
     claims: { openid: ['sub', 'hd'], email: ['email'] },
     cookies: { keys: [crypto.randomUUID()] },
     features: { devInteractions: { enabled: false } },
-    findAccount: (_, id) => ({ accountId: id, claims: () => ({ sub: id, hd: 'company.example', email: 'member@company.example' }) }),
+    findAccount: (_, id) => ({
+      accountId: id,
+      claims: () => ({ sub: id, hd: 'company.example', email: 'member@company.example' }),
+    }),
     jwks: { keys: [key] },
     pkce: { required: () => true },
     ttl: { AccessToken: 600, Grant: 600, IdToken: 600, Interaction: 600, Session: 600 },

@@ -131,7 +131,11 @@ test('a healthy production account has no finding, and an alert fires and recove
 });
 
 test('each finding is shown with its evidence, fixed by its button and gone', async () => {
-  await who.call('PATCH', account('/advisor/settings'), { abandoned_after: '2s', expiring_within: '59m58s', outage_after: '1h' });
+  await who.call('PATCH', account('/advisor/settings'), {
+    abandoned_after: '2s',
+    expiring_within: '59m58s',
+    outage_after: '1h',
+  });
   await who.call('POST', account('/credentials'), { name: 'spare' });
   const ending = await connectWith(
     (await who.call<{ creds: string }>('POST', account('/credentials'), { name: 'ending', ttl: '1h' })).creds,
@@ -226,7 +230,12 @@ test('dead letters, a stalled mirror and a dead site reach Slack and PagerDuty, 
   (await (await make.js.consumers.get('JOBS', 'forgetful')).next())?.term();
   await expect
     .poll(check)
-    .toEqual(['dead_letters_waiting forgetful', 'edge_site_disconnected kiosk', 'no_byte_limit ORPHAN', 'origin_stalled ORPHAN']);
+    .toEqual([
+      'dead_letters_waiting forgetful',
+      'edge_site_disconnected kiosk',
+      'no_byte_limit ORPHAN',
+      'origin_stalled ORPHAN',
+    ]);
   const sent = (part: string) => notices.filter(({ body }) => body.includes(part)).length;
   await expect.poll(() => [sent('"blocks"'), sent('"trigger"')]).toEqual([3, 3]);
 

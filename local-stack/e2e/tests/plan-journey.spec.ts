@@ -2,7 +2,9 @@ import { expect, test } from '@playwright/test';
 import { addresses } from '../support/stack.ts';
 import { confirmByName, tenant } from '../support/tenants.ts';
 
-test('a tenant meets a Free limit, upgrades, uses the room, cancels and closes the organisation', async ({ browser }) => {
+test('a tenant meets a Free limit, upgrades, uses the room, cancels and closes the organisation', async ({
+  browser,
+}) => {
   const owner = await tenant(browser, 'leaver');
   const { page } = owner;
   const { organization_id: org } = await owner.call<{ organization_id: string }>('GET', `/accounts/${owner.account}`);
@@ -30,9 +32,13 @@ test('a tenant meets a Free limit, upgrades, uses the room, cancels and closes t
   });
 
   await test.step('the stream fits and stores a message of 8 MiB', async () => {
-    await expect(() => owner.must('stream', 'add', 'BIG', '--subjects=big', '--max-bytes=4GB', '--defaults')).toPass({ timeout: 60_000 });
+    await expect(() => owner.must('stream', 'add', 'BIG', '--subjects=big', '--max-bytes=4GB', '--defaults')).toPass({
+      timeout: 60_000,
+    });
     const client = await owner.connect();
-    const ack = await client.request('big', new Uint8Array(8 * 2 ** 20), { timeout: 60_000 }).finally(() => client.close());
+    const ack = await client
+      .request('big', new Uint8Array(8 * 2 ** 20), { timeout: 60_000 })
+      .finally(() => client.close());
     expect(ack.json()).toMatchObject({ stream: 'BIG', seq: 1 });
   });
 

@@ -206,7 +206,12 @@ test('with a provider other than Keycloak, a link ends with its issuer or its pa
   const post = await certifiedProvider(redirect, 'client_secret_post');
   providers.push(basic, post);
   const use = ({ issuer, clientId, secret }: CertifiedProvider, domain?: string) =>
-    member.call('PUT', `/orgs/${id}/sso`, { issuer, client_id: clientId, client_secret: secret, required_domain: domain });
+    member.call('PUT', `/orgs/${id}/sso`, {
+      issuer,
+      client_id: clientId,
+      client_secret: secret,
+      required_domain: domain,
+    });
 
   /** The second sign-in needs no password. It also puts the link into Keycloak's cache. */
   async function mustLink(password: string): Promise<void> {

@@ -53,7 +53,14 @@ export function FindingCard({ finding, busy, onFix, onResize, children }: Props)
       </div>
       <div className="finding-part">
         {finding.fixes.map((fix, at) => (
-          <FixButton key={fix.id} fix={fix} first={at === 0} busy={busy} onClick={() => onFix(fix)} onResize={() => onResize(fix)} />
+          <FixButton
+            key={fix.id}
+            fix={fix}
+            first={at === 0}
+            busy={busy}
+            onClick={() => onFix(fix)}
+            onResize={() => onResize(fix)}
+          />
         ))}
         {finding.fixes.length === 0 ? <NoFix account={account.id} finding={finding} /> : null}
         {children}
@@ -93,7 +100,12 @@ function FixButton({ fix, first, busy, onClick, onResize }: FixProps) {
   return (
     <div className="finding-fix">
       <div className="line wrap">
-        <Button look={first && !fix.confirm ? 'primary' : 'plain'} blocked={blocked} aria-describedby={effect} onClick={onClick}>
+        <Button
+          look={first && !fix.confirm ? 'primary' : 'plain'}
+          blocked={blocked}
+          aria-describedby={effect}
+          onClick={onClick}
+        >
           {fix.label}
         </Button>
         {fix.max_bytes === null ? null : (

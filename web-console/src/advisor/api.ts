@@ -58,7 +58,11 @@ async function sendFix(account: string, finding: Finding, fix: Fix, key: string 
         query: key ? {} : { dry_run: true },
         header: { 'If-Match': finding.etag, ...(key ? { 'Idempotency-Key': key } : {}) },
       },
-      body: { fix: fix.id, ...(fix.confirm ? { confirm: fix.confirm } : {}), ...(fix.max_bytes === null ? {} : { max_bytes: fix.max_bytes }) },
+      body: {
+        fix: fix.id,
+        ...(fix.confirm ? { confirm: fix.confirm } : {}),
+        ...(fix.max_bytes === null ? {} : { max_bytes: fix.max_bytes }),
+      },
     }),
   );
 }

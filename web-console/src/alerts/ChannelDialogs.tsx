@@ -81,9 +81,7 @@ function EditChannel({ channel, onNext }: Props<Channel | null>) {
       act={act}
       blocked={slugProblem(name) ?? (empty ? `${empty.label} is missing.` : null)}
       call={save.call}
-      onSubmit={() =>
-        save.mutate({ name, type, enabled, ...changes }, { onSuccess: done })
-      }
+      onSubmit={() => save.mutate({ name, type, enabled, ...changes }, { onSuccess: done })}
     >
       <PlainField
         label="Name"
@@ -99,7 +97,10 @@ function EditChannel({ channel, onNext }: Props<Channel | null>) {
           label="Type"
           short
           value={type}
-          options={Object.entries(CHANNEL_TYPES).map(([value, { label }]) => ({ value: value as Channel['type'], label }))}
+          options={Object.entries(CHANNEL_TYPES).map(([value, { label }]) => ({
+            value: value as Channel['type'],
+            label,
+          }))}
           onChange={setType}
         />
       )}

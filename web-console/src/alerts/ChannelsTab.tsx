@@ -118,7 +118,8 @@ export function ChannelsTab({ account, channels, picked, blocked, onStep }: Prop
         empty={
           <Empty title="No channel yet" drawing={false}>
             <p className="ink2">
-              A channel sends to an e-mail address, Slack, PagerDuty or a signed webhook. The organisation’s accounts share them.
+              A channel sends to an e-mail address, Slack, PagerDuty or a signed webhook. The organisation’s accounts
+              share them.
             </p>
           </Empty>
         }

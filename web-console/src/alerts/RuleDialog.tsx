@@ -84,9 +84,7 @@ export function RuleDialog({ account, rule, channels, onClose }: Props) {
       {of === 'account' ? null : (
         <div className="pair stacks">
           <StreamTarget account={account} form={form} {...field('stream')} />
-          {of === 'consumer' ? (
-            <ConsumerTarget account={account} form={form} {...field('consumer')} />
-          ) : null}
+          {of === 'consumer' ? <ConsumerTarget account={account} form={form} {...field('consumer')} /> : null}
         </div>
       )}
       <DurationField

@@ -20,7 +20,11 @@ interface Props {
 
 function RuleState({ rule }: { rule: Rule }) {
   if (!rule.enabled) return <StateMark state="held">Off</StateMark>;
-  return rule.warnings.length > 0 ? <StateMark state="watch">Cannot fire</StateMark> : <StateMark state="steady">On</StateMark>;
+  return rule.warnings.length > 0 ? (
+    <StateMark state="watch">Cannot fire</StateMark>
+  ) : (
+    <StateMark state="steady">On</StateMark>
+  );
 }
 
 export function RulesTab({ account, channels, blocked, onEdit }: Props) {

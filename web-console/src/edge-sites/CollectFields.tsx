@@ -18,7 +18,10 @@ export function CollectFields({ form, onChange }: { form: CollectForm; onChange:
         help="They stay off the link, so each message is stored once at the site and copied once."
         {...field('subjects')}
       />
-      <SubjectListHints subjects={subjectsOf(form)} onChange={(meant) => onChange({ ...form, subjects: meant.join(', ') })} />
+      <SubjectListHints
+        subjects={subjectsOf(form)}
+        onChange={(meant) => onChange({ ...form, subjects: meant.join(', ') })}
+      />
       <PlainField
         label="Stream here"
         mono

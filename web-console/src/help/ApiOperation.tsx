@@ -2,7 +2,18 @@ import { type ReactNode, useState } from 'react';
 import { Code } from '../ui/Code';
 import { CopyButton } from '../ui/Copy';
 import { Markdown } from './Markdown';
-import { accessText, type ApiDocument, boundsText, curlExample, objectsOf, type Operation, type Payload, resolved, type Schema, typeText } from './openapi';
+import {
+  accessText,
+  type ApiDocument,
+  boundsText,
+  curlExample,
+  objectsOf,
+  type Operation,
+  type Payload,
+  resolved,
+  type Schema,
+  typeText,
+} from './openapi';
 
 /** Renders its content only while open, because schemas can be large or recursive. */
 function Fold({ summary, children }: { summary: ReactNode; children: ReactNode }) {
@@ -28,7 +39,9 @@ function ApiField({ document, name, schema, note, description }: FieldProps) {
   return (
     <li>
       <code className="bold">{name}</code>{' '}
-      <span className="small ink3">{[typeText(document, schema), note, boundsText(whole)].filter(Boolean).join(', ')}</span>
+      <span className="small ink3">
+        {[typeText(document, schema), note, boundsText(whole)].filter(Boolean).join(', ')}
+      </span>
       <Markdown text={description ?? whole.description} />
       {objectsOf(document, schema).length > 0 ? (
         <Fold summary={`Fields of ${name}`}>
@@ -44,7 +57,13 @@ function ApiFields({ document, schema }: Pick<FieldProps, 'document' | 'schema'>
     <ul key={i} className="api-fields">
       {i > 0 ? <li className="label">Or</li> : null}
       {Object.entries(properties).map(([name, field]) => (
-        <ApiField key={name} document={document} name={name} schema={field} note={required?.includes(name) ? 'required' : ''} />
+        <ApiField
+          key={name}
+          document={document}
+          name={name}
+          schema={field}
+          note={required?.includes(name) ? 'required' : ''}
+        />
       ))}
     </ul>
   ));
@@ -53,7 +72,15 @@ function ApiFields({ document, schema }: Pick<FieldProps, 'document' | 'schema'>
 function PayloadField({ document, name, payload }: { document: ApiDocument; name: string; payload: Payload }) {
   const { content = {}, description } = resolved(document, payload);
   const schema = Object.values(content)[0]?.schema ?? { type: 'empty' };
-  return <ApiField document={document} name={name} schema={schema} note={Object.keys(content).join(' or ')} description={description} />;
+  return (
+    <ApiField
+      document={document}
+      name={name}
+      schema={schema}
+      note={Object.keys(content).join(' or ')}
+      description={description}
+    />
+  );
 }
 
 interface Props {
@@ -76,14 +103,26 @@ function Details({ document, operation }: Props) {
       {parameters.length > 0 || requestBody ? <h2 className="h2">Request</h2> : null}
       <ul className="api-fields">
         {parameters.map(({ name, schema = {}, description, required, in: place }) => (
-          <ApiField key={`${place}/${name}`} document={document} name={name} schema={schema} description={description} note={`in the ${place}${required ? ', required' : ''}`} />
+          <ApiField
+            key={`${place}/${name}`}
+            document={document}
+            name={name}
+            schema={schema}
+            description={description}
+            note={`in the ${place}${required ? ', required' : ''}`}
+          />
         ))}
         {requestBody ? <PayloadField document={document} name="body" payload={requestBody} /> : null}
       </ul>
       <h2 className="h2">Responses</h2>
       <ul className="api-fields">
         {Object.entries(responses).map(([status, payload]) => (
-          <PayloadField key={status} document={document} name={status === 'default' ? 'errors' : status} payload={payload} />
+          <PayloadField
+            key={status}
+            document={document}
+            name={status === 'default' ? 'errors' : status}
+            payload={payload}
+          />
         ))}
       </ul>
     </div>

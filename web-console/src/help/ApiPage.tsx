@@ -25,7 +25,16 @@ export function ApiPage() {
   if (!data) {
     return (
       <HelpFrame tab="API reference">
-        {error ? <ErrorPanel page what="The API reference could not be read" error={asApiError(error)} onRetry={() => void refetch()} /> : <Loading what="the API reference" />}
+        {error ? (
+          <ErrorPanel
+            page
+            what="The API reference could not be read"
+            error={asApiError(error)}
+            onRetry={() => void refetch()}
+          />
+        ) : (
+          <Loading what="the API reference" />
+        )}
       </HelpFrame>
     );
   }
@@ -47,12 +56,19 @@ export function ApiPage() {
       <HelpSearch label="Search the API" value={query} onChange={setQuery} />
       <div className="stack">
         <h1>API reference{chosen ? `: ${topicTitle(chosen)}` : ''}</h1>
-        {words.length === 0 ? <Markdown text={(chosen ? data.tags.find(({ name }) => name === chosen) : data.info)?.description} /> : null}
+        {words.length === 0 ? (
+          <Markdown text={(chosen ? data.tags.find(({ name }) => name === chosen) : data.info)?.description} />
+        ) : null}
         <p>
-          <Link to="/help/$" params={{ _splat: 'guide/rest-and-terraform' }}>REST and Terraform</Link> shows how to get a token and make a first call. Client generators
-          take the <a href="/v1/openapi.json">OpenAPI document</a>.
+          <Link to="/help/$" params={{ _splat: 'guide/rest-and-terraform' }}>
+            REST and Terraform
+          </Link>{' '}
+          shows how to get a token and make a first call. Client generators take the{' '}
+          <a href="/v1/openapi.json">OpenAPI document</a>.
         </p>
-        <p className="label" role="status">{plural(shown.length, 'operation')}</p>
+        <p className="label" role="status">
+          {plural(shown.length, 'operation')}
+        </p>
         <ul>
           {shown.map((operation) => (
             <ApiOperation key={operation.operationId} document={data} operation={operation} />

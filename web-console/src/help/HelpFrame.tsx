@@ -23,10 +23,16 @@ export function HelpFrame({ tab, contents, children }: Props) {
           <Brand />
         </Link>
         <nav aria-label="Help">
-          <Link to="/help/$" params={{ _splat: 'guide' }}>Guide</Link>
+          <Link to="/help/$" params={{ _splat: 'guide' }}>
+            Guide
+          </Link>
           <Link to="/help/api">API</Link>
-          <Link to="/help/$" params={{ _splat: 'terraform' }}>Terraform</Link>
-          <Link to="/help/$" params={{ _splat: 'reference' }}>Reference</Link>
+          <Link to="/help/$" params={{ _splat: 'terraform' }}>
+            Terraform
+          </Link>
+          <Link to="/help/$" params={{ _splat: 'reference' }}>
+            Reference
+          </Link>
           <Link to="/prices">Prices</Link>
         </nav>
         <Link className="btn to-end" to="/">
@@ -48,10 +54,24 @@ export function HelpFrame({ tab, contents, children }: Props) {
   );
 }
 
-export function HelpSearch({ label, value, onChange }: { label: string; value: string; onChange: (text: string) => void }) {
+export function HelpSearch({
+  label,
+  value,
+  onChange,
+}: {
+  label: string;
+  value: string;
+  onChange: (text: string) => void;
+}) {
   return (
     <span className="input manual-search">
-      <input type="search" aria-label={label} placeholder={label} value={value} onChange={(event) => onChange(event.target.value)} />
+      <input
+        type="search"
+        aria-label={label}
+        placeholder={label}
+        value={value}
+        onChange={(event) => onChange(event.target.value)}
+      />
     </span>
   );
 }

@@ -25,7 +25,14 @@ export function HelpMenu() {
       </Menu.Target>
       <Menu.Dropdown>
         {links.map(({ text, href }, i) => (
-          <Menu.Item key={text} component="a" href={href} target="_blank" rel="noreferrer" data-autofocus={i === 0 || undefined}>
+          <Menu.Item
+            key={text}
+            component="a"
+            href={href}
+            target="_blank"
+            rel="noreferrer"
+            data-autofocus={i === 0 || undefined}
+          >
             {text}
           </Menu.Item>
         ))}

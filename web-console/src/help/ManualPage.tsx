@@ -49,9 +49,13 @@ function Manual({ name }: { name: string }) {
 
   const clear = () => setQuery('');
   const [part] = name.split('/');
-  const siblings = part === 'guide' || !page ? GUIDE_PAGES : data?.pages.filter((entry) => entry.name.startsWith(`${part}/`));
+  const siblings =
+    part === 'guide' || !page ? GUIDE_PAGES : data?.pages.filter((entry) => entry.name.startsWith(`${part}/`));
   const content = () => {
-    if (error) return <ErrorPanel page what="The manual could not be loaded" error={asApiError(error)} safe="Load the page again." />;
+    if (error)
+      return (
+        <ErrorPanel page what="The manual could not be loaded" error={asApiError(error)} safe="Load the page again." />
+      );
     if (!data) return <Loading what="the manual" />;
     if (query.trim()) return <Results hits={searchManual(data.pages, query)} onGo={clear} />;
     if (!page) return <h1>The manual has no page {name}</h1>;

@@ -7,7 +7,14 @@ import { CopyButton } from '../ui/Copy';
 import { NewTabLink } from './links';
 import { headingId, nameOf, resolveLink } from './manual';
 
-const LANGUAGES: Record<string, CodeLanguage> = { sh: 'shell', shell: 'shell', json: 'json', java: 'java', hcl: 'hcl', terraform: 'hcl' };
+const LANGUAGES: Record<string, CodeLanguage> = {
+  sh: 'shell',
+  shell: 'shell',
+  json: 'json',
+  java: 'java',
+  hcl: 'hcl',
+  terraform: 'hcl',
+};
 
 interface Source {
   /** Relative links start from this path. */
@@ -71,7 +78,11 @@ function element(token: MarkedToken, source: Source): ReactNode {
     case 'hr':
       return createElement(token.type, null, children());
     case 'list':
-      return token.ordered ? <ol start={token.start || 1}>{render(token.items, source)}</ol> : <ul>{render(token.items, source)}</ul>;
+      return token.ordered ? (
+        <ol start={token.start || 1}>{render(token.items, source)}</ol>
+      ) : (
+        <ul>{render(token.items, source)}</ul>
+      );
     case 'list_item':
       return <li>{children()}</li>;
     case 'codespan':

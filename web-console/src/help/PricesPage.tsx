@@ -14,14 +14,26 @@ export function PricesPage() {
       <div className="stack">
         <h1>Prices</h1>
         <p className="ink2">
-          Prices are before tax. <Link to="/help/$" params={{ _splat: 'guide/plans-and-bills' }}>Plans and bills</Link> explains how usage is counted.
+          Prices are before tax.{' '}
+          <Link to="/help/$" params={{ _splat: 'guide/plans-and-bills' }}>
+            Plans and bills
+          </Link>{' '}
+          explains how usage is counted.
         </p>
         {isPending ? <Loading what="the prices" /> : null}
-        {error && !data ? <ErrorPanel what="The prices could not be read" error={asApiError(error)} onRetry={() => void refetch()} /> : null}
+        {error && !data ? (
+          <ErrorPanel what="The prices could not be read" error={asApiError(error)} onRetry={() => void refetch()} />
+        ) : null}
         <div className="plans">
           {data?.map((plan) => (
             <PlanColumn key={plan.key} plan={plan} current={false}>
-              {plan.default ? <ButtonLink look="primary" to="/signup">Sign up</ButtonLink> : <span className="small ink3">Choose it under Billing after you sign up.</span>}
+              {plan.default ? (
+                <ButtonLink look="primary" to="/signup">
+                  Sign up
+                </ButtonLink>
+              ) : (
+                <span className="small ink3">Choose it under Billing after you sign up.</span>
+              )}
             </PlanColumn>
           ))}
         </div>

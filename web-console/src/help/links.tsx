@@ -15,7 +15,11 @@ export function useOperatorLinks() {
   const { data } = useQuery({
     queryKey: ['operator-links'],
     // A failure is no error of the page, so it must not show as lost contact. The next use reads again.
-    queryFn: () => api.GET('/v1/links').then((answer) => body(answer), () => null),
+    queryFn: () =>
+      api.GET('/v1/links').then(
+        (answer) => body(answer),
+        () => null,
+      ),
     staleTime: (query) => (query.state.data ? Infinity : 0),
   });
   return LABELS.flatMap(([kind, text]) => (data?.[kind] ? [{ kind, text, href: data[kind] }] : []));

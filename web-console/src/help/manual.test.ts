@@ -18,7 +18,10 @@ function hasTarget({ file, hash }: { file: string; hash: string }): boolean {
 
 it('contains every page, heading and picture that its links name', () => {
   const links = pages.flatMap(({ file, text }) =>
-    [...text.matchAll(/\]\((?!https?:)([^)\s]+)\)/g)].map(([, href = '']) => ({ from: file, ...resolveLink(file, href) })),
+    [...text.matchAll(/\]\((?!https?:)([^)\s]+)\)/g)].map(([, href = '']) => ({
+      from: file,
+      ...resolveLink(file, href),
+    })),
   );
   expect(links.length).toBeGreaterThan(100);
   expect(links.filter((link) => !hasTarget(link))).toEqual([]);
@@ -39,5 +42,7 @@ it('describes the operations of tenants with their types and required headers', 
   const calls = new Map(operations.map((one) => [one.operationId, curlExample(document, one, 'https://c.test')]));
   expect(calls.get('createStream')).toContain('curl -X POST "https://c.test/v1/accounts/$ACCOUNT/streams"');
   expect(calls.get('deleteStream')).toContain('-H "If-Match: $IF_MATCH"');
-  expect(typeText(document, { type: ['array', 'null'], items: { $ref: '#/components/schemas/Plan' } })).toBe('list of Plan or null');
+  expect(typeText(document, { type: ['array', 'null'], items: { $ref: '#/components/schemas/Plan' } })).toBe(
+    'list of Plan or null',
+  );
 });

@@ -93,7 +93,9 @@ export function typeText(document: ApiDocument, given: Schema): string {
   const schema = resolved(document, given);
   if (schema.properties && given.$ref) return given.$ref.replace(/.*\//, '');
   if (schema.enum) return schema.enum.map((value) => JSON.stringify(value)).join(' | ');
-  const inner = innerOf(schema).map((part) => typeText(document, part)).join(' or ');
+  const inner = innerOf(schema)
+    .map((part) => typeText(document, part))
+    .join(' or ');
   if (!schema.type) return inner || 'any';
   const word = (type: string) => {
     if (type === 'array') return `list of ${inner || 'any'}`;
@@ -137,7 +139,9 @@ export function curlExample(document: ApiDocument, operation: Operation, origin:
   const variable = (name: string) => `$${name.toUpperCase().replace(/\W+/g, '_')}`;
   const required = (place: string) => operation.parameters.filter((one) => one.required && one.in === place);
   const path = operation.path.replace(/\{(\w+)\}/g, (_, name: string) => variable(name));
-  const query = required('query').map(({ name }) => `${encodeURIComponent(name)}=${variable(name)}`).join('&');
+  const query = required('query')
+    .map(({ name }) => `${encodeURIComponent(name)}=${variable(name)}`)
+    .join('&');
   const lines = [
     `curl -X ${operation.method} "${origin}${path}${query && `?${query}`}"`,
     '-H "Authorization: Bearer $PENSTOCK_TOKEN"',

@@ -22,7 +22,8 @@ export function PriceSummary() {
     <p className="small ink2 price-summary">
       {plans.length > 0 ? (
         <>
-          A month, before tax and extra usage: {plans.map((plan) => `${plan.name} ${money(plan.price, plan.currency)}`).join(', ')}.{' '}
+          A month, before tax and extra usage:{' '}
+          {plans.map((plan) => `${plan.name} ${money(plan.price, plan.currency)}`).join(', ')}.{' '}
           <NewTabLink href="/prices">Compare the plans</NewTabLink>
         </>
       ) : null}

@@ -37,7 +37,9 @@ export function VerifyAudit({ org }: { org: string }): ReactElement {
   const [part, setPart] = useState<Verification | null>(null);
   const verify = async (after: number): Promise<void> => {
     if (after === 0) setPart(null);
-    const next = body(await api.GET('/v1/orgs/{org}/audit-events/verification', { params: { path: { org }, query: { after } } }));
+    const next = body(
+      await api.GET('/v1/orgs/{org}/audit-events/verification', { params: { path: { org }, query: { after } } }),
+    );
     setPart(next);
     if (next.more) await verify(next.verified);
   };

@@ -12,7 +12,13 @@ it('offers no user that admits only leaf nodes, although it is the newest', asyn
   state.groups.push({ ...group, id: 'skg_edge', template: { connection_types: ['LEAFNODE'] } });
   state.users = [
     { ...user, name: 'worker' },
-    { ...user, id: 'usr_edge', name: 'edge-shop', signing_key_group_id: 'skg_edge', last_issued_at: '2099-01-01T00:00:00Z' },
+    {
+      ...user,
+      id: 'usr_edge',
+      name: 'edge-shop',
+      signing_key_group_id: 'skg_edge',
+      last_issued_at: '2099-01-01T00:00:00Z',
+    },
   ];
   renderApp(`/accounts/${IDS.account}/connect`, state);
   await within(await screen.findByLabelText('As user')).findByText('worker');

@@ -24,7 +24,15 @@ function besides(call: CallStatus, ...fields: string[]): CallStatus {
   return fields.some((name) => call.error?.fieldReasons[name]) ? { ...call, error: null } : call;
 }
 
-function CurrentPassword({ value, call, onChange }: { value: string; call: CallStatus; onChange: (value: string) => void }): ReactElement {
+function CurrentPassword({
+  value,
+  call,
+  onChange,
+}: {
+  value: string;
+  call: CallStatus;
+  onChange: (value: string) => void;
+}): ReactElement {
   const error = call.error?.fieldReasons.current_password;
   return (
     <Field label="Current password" error={error}>
@@ -56,8 +64,22 @@ export function NameDialog({ me: { user }, onClose }: Props): ReactElement {
     onClose();
   };
   return (
-    <FormDialog opened onClose={onClose} title="Change your name" act="Save name" call={besides(call, 'name')} onSubmit={() => call.run(save)}>
-      <PlainField label="Name" autoFocus help="Members of your organisations see it." value={name} error={call.error?.fieldReasons.name} onChange={setName} />
+    <FormDialog
+      opened
+      onClose={onClose}
+      title="Change your name"
+      act="Save name"
+      call={besides(call, 'name')}
+      onSubmit={() => call.run(save)}
+    >
+      <PlainField
+        label="Name"
+        autoFocus
+        help="Members of your organisations see it."
+        value={name}
+        error={call.error?.fieldReasons.name}
+        onChange={setName}
+      />
     </FormDialog>
   );
 }
@@ -97,7 +119,14 @@ export function EmailDialog({ onClose }: Props): ReactElement {
     >
       {code === null ? (
         <>
-          <PlainField label="New address" type="email" autoFocus value={email} error={call.error?.fieldReasons.email} onChange={setEmail} />
+          <PlainField
+            label="New address"
+            type="email"
+            autoFocus
+            value={email}
+            error={call.error?.fieldReasons.email}
+            onChange={setEmail}
+          />
           <CurrentPassword value={password} call={call} onChange={setPassword} />
         </>
       ) : (
@@ -105,7 +134,13 @@ export function EmailDialog({ onClose }: Props): ReactElement {
           <p className="wrap-words" role="status">
             A mail is on its way to <b>{email}</b>. Keep this window open.
           </p>
-          <PlainField label="Six-digit code" mono value={code} error={call.error?.fieldReasons.code} onChange={setCode} />
+          <PlainField
+            label="Six-digit code"
+            mono
+            value={code}
+            error={call.error?.fieldReasons.code}
+            onChange={setCode}
+          />
           <div>
             <Button size="compact" onClick={startOver}>
               Ask for a new code
@@ -137,7 +172,12 @@ export function PasswordDialog({ me, onClose }: Props): ReactElement {
       onSubmit={() => call.run(save)}
     >
       <CurrentPassword value={current} call={call} onChange={setCurrent} />
-      <PasswordField label="New password" value={password} error={call.error?.fieldReasons.password} onChange={setPassword} />
+      <PasswordField
+        label="New password"
+        value={password}
+        error={call.error?.fieldReasons.password}
+        onChange={setPassword}
+      />
     </FormDialog>
   );
 }

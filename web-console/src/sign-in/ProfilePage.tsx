@@ -38,7 +38,8 @@ function Profile({ me }: { me: Me }): ReactElement {
       {bySso ? (
         <>
           <p className="ink2">
-            You came through single sign-on. Your profile holds in all organisations, so changing it needs your password.
+            You came through single sign-on. Your profile holds in all organisations, so changing it needs your
+            password.
           </p>
           <PasswordButton path="/profile" />
         </>

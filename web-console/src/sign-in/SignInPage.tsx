@@ -85,7 +85,12 @@ function RemoveDialog({
 
 function Provider({ org, sso, policy, readOnly }: Props): ReactElement {
   const call = useSignInChange();
-  const stored = { issuer: sso.issuer ?? '', client_id: sso.client_id ?? '', client_secret: '', required_domain: sso.required_domain ?? '' };
+  const stored = {
+    issuer: sso.issuer ?? '',
+    client_id: sso.client_id ?? '',
+    client_secret: '',
+    required_domain: sso.required_domain ?? '',
+  };
   const [edit, setEdit] = useState<Edit<typeof stored> | null>(null);
   const [removing, setRemoving] = useState(false);
   const { form, etag } = edit ?? { form: stored, etag: sso.etag };

@@ -12,7 +12,13 @@ import { CountField, TimeField } from '../ui/TypedFields';
 import { bucketOf, type Schedule, useDeleteSchedule, useSaveSchedule } from './api';
 
 const MAX_KEPT = 100;
-const INTERVALS: Record<string, string> = { '1h': 'hour', '6h': '6 hours', '12h': '12 hours', '24h': 'day', '168h': 'week' };
+const INTERVALS: Record<string, string> = {
+  '1h': 'hour',
+  '6h': '6 hours',
+  '12h': '12 hours',
+  '24h': 'day',
+  '168h': 'week',
+};
 
 export const intervalWords = (every: string) => `Every ${INTERVALS[every] ?? durationShort(every)}`;
 
@@ -77,7 +83,12 @@ export function ScheduleDialog({ account, stream, schedule, onClose }: Props) {
         onChange={(every) => form.setFieldValue('every', every)}
         options={intervals.map((value) => ({ value, label: intervalWords(value) }))}
       />
-      <TimeField label="Starting at" optional placeholder="One interval after it is created" {...textProps(form, 'start')} />
+      <TimeField
+        label="Starting at"
+        optional
+        placeholder="One interval after it is created"
+        {...textProps(form, 'start')}
+      />
       <CountField
         label="Snapshots to keep"
         placeholder=""
@@ -110,7 +121,9 @@ export function DeleteScheduleDialog({ schedule, onClose }: { schedule: Schedule
       call={remove.call}
       onSubmit={() => remove.mutate(undefined, { onSuccess: done })}
     >
-      <p className="small break">No more snapshots of {schedule.stream} are taken. Those taken so far stay until you delete them.</p>
+      <p className="small break">
+        No more snapshots of {schedule.stream} are taken. Those taken so far stay until you delete them.
+      </p>
     </FormDialog>
   );
 }

@@ -68,7 +68,13 @@ function Actions({ schedule, onChoose }: { schedule: Schedule; onChoose: (act: A
       <Button size="compact" aria-label={`Edit ${what}`} blocked={denied} onClick={() => onChoose('edit')}>
         Edit
       </Button>
-      <Button size="compact" look="danger" aria-label={`Delete ${what}`} blocked={denied} onClick={() => onChoose('delete')}>
+      <Button
+        size="compact"
+        look="danger"
+        aria-label={`Delete ${what}`}
+        blocked={denied}
+        onClick={() => onChoose('delete')}
+      >
         Delete
       </Button>
     </span>
@@ -81,7 +87,11 @@ function LastRun({ schedule: { last_snapshot: last } }: { schedule: Schedule }) 
   if (last.state === 'creating') return <StateMark state="work">Running</StateMark>;
   return (
     <div className="two-lines">
-      {last.state === 'failed' ? <StateMark state="fault">Failed</StateMark> : <StateMark state="steady">Succeeded</StateMark>}
+      {last.state === 'failed' ? (
+        <StateMark state="fault">Failed</StateMark>
+      ) : (
+        <StateMark state="steady">Succeeded</StateMark>
+      )}
       <span className="tiny ink3 break wrap-words">{last.error ?? dateTime(last.created_at, zone)}</span>
     </div>
   );

@@ -11,7 +11,15 @@ import { noteDone } from '../ui/done-notes';
 import { FormDialog } from '../ui/FormDialog';
 import { CheckField, More, TextField } from '../ui/FormFields';
 import { SubjectListHints } from '../ui/SubjectHint';
-import { bucketOf, contentUrl, type RestoreRequest, type Snapshot, useDeleteSnapshot, useRestoreSnapshot, useTakeSnapshot } from './api';
+import {
+  bucketOf,
+  contentUrl,
+  type RestoreRequest,
+  type Snapshot,
+  useDeleteSnapshot,
+  useRestoreSnapshot,
+  useTakeSnapshot,
+} from './api';
 
 const MAX_DESCRIPTION = 200;
 
@@ -76,16 +84,19 @@ export function RestoreDialog({ snapshot, onClose }: Props) {
     initialValues: { asBucket: !!bucket, name: `${bucket ?? snapshot.stream}_RESTORED`, subjects: '', keep: false },
     validate: {
       name: (name, values) => (values.asBucket ? null : nameProblem(name)),
-      subjects: (text, values) => (values.asBucket ? null : (subjectsIn(text).map(subjectProblem).find(Boolean) ?? null)),
+      subjects: (text, values) =>
+        values.asBucket ? null : (subjectsIn(text).map(subjectProblem).find(Boolean) ?? null),
     },
   });
   const { asBucket, name, keep } = form.values;
   const subjects = subjectsIn(form.values.subjects);
-  const request: RestoreRequest = asBucket ? { name: snapshot.stream } : {
-    name,
-    ...(subjects.length ? { subjects } : {}),
-    ...(keep ? { keep_settings: true } : {}),
-  };
+  const request: RestoreRequest = asBucket
+    ? { name: snapshot.stream }
+    : {
+        name,
+        ...(subjects.length ? { subjects } : {}),
+        ...(keep ? { keep_settings: true } : {}),
+      };
   const done = () => {
     noteDone(`Restore as ${request.name} started.`);
     onClose();
@@ -108,25 +119,30 @@ export function RestoreDialog({ snapshot, onClose }: Props) {
           help="If the bucket still exists, take a snapshot of it, delete it, and delete it for good under Settings. Untick this to read the old contents in a plain stream beside it."
         />
       ) : null}
-      {asBucket ? null : (<>
-      <TextField form={form} path="name" label="Name of the new stream" mono />
-      <TextField
-        form={form}
-        path="subjects"
-        label="Subjects for new messages"
-        mono
-        optional
-        placeholder={keep ? 'The former subjects' : name}
-        help="Separate them with commas. The restored messages keep their own subjects."
-      />
-      <SubjectListHints subjects={subjects} onChange={(meant) => form.setFieldValue('subjects', meant.join(', '))} />
-      <CheckField
-        checked={keep}
-        onChange={(on) => form.setFieldValue('keep', on)}
-        text="Keep all settings, to replace a lost stream"
-        help="Otherwise it gets no age limit, mirror, sources, republishing or schedules."
-      />
-      </>)}
+      {asBucket ? null : (
+        <>
+          <TextField form={form} path="name" label="Name of the new stream" mono />
+          <TextField
+            form={form}
+            path="subjects"
+            label="Subjects for new messages"
+            mono
+            optional
+            placeholder={keep ? 'The former subjects' : name}
+            help="Separate them with commas. The restored messages keep their own subjects."
+          />
+          <SubjectListHints
+            subjects={subjects}
+            onChange={(meant) => form.setFieldValue('subjects', meant.join(', '))}
+          />
+          <CheckField
+            checked={keep}
+            onChange={(on) => form.setFieldValue('keep', on)}
+            text="Keep all settings, to replace a lost stream"
+            help="Otherwise it gets no age limit, mirror, sources, republishing or schedules."
+          />
+        </>
+      )}
       <AsCall path={`/v1/accounts/${snapshot.account_id}/snapshots/${snapshot.id}/actions/restore`} body={request} />
     </FormDialog>
   );
@@ -151,7 +167,11 @@ export function DownloadDialog({ snapshot, onClose }: Props) {
       }
     >
       <p className="small">Restore it with the NATS CLI, here or on nats-server 2.15 or later:</p>
-      <Code language="shell" label="Commands that restore the file" text={'unzip FILE.zip -d snapshot\nnats backup restore stream snapshot'} />
+      <Code
+        language="shell"
+        label="Commands that restore the file"
+        text={'unzip FILE.zip -d snapshot\nnats backup restore stream snapshot'}
+      />
     </Dialog>
   );
 }

@@ -78,7 +78,12 @@ function Actions({ snapshot, time, onChoose }: ActionProps) {
   const notReady = snapshot.state === 'ready' ? null : 'The snapshot is not ready.';
   return (
     <span className="line row-actions">
-      <Button size="compact" aria-label={`Download the snapshot of ${time}`} blocked={noPayloads ?? notReady} onClick={() => onChoose('download')}>
+      <Button
+        size="compact"
+        aria-label={`Download the snapshot of ${time}`}
+        blocked={noPayloads ?? notReady}
+        onClick={() => onChoose('download')}
+      >
         Download
       </Button>
       <Button

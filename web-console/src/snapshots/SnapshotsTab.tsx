@@ -30,7 +30,11 @@ export function SnapshotsTab({ stream }: { stream: Stream }) {
         <Link to="/accounts/$account/streams/~snapshots" params={{ account }}>
           All snapshots
         </Link>
-        <Button className="to-end" blocked={denied ?? (scheduled ? 'It has a schedule. Edit that one.' : null)} onClick={() => setScheduling(true)}>
+        <Button
+          className="to-end"
+          blocked={denied ?? (scheduled ? 'It has a schedule. Edit that one.' : null)}
+          onClick={() => setScheduling(true)}
+        >
           Schedule
         </Button>
         <Button look="primary" blocked={denied ?? full} onClick={() => setTaking(true)}>
@@ -53,7 +57,9 @@ export function SnapshotsTab({ stream }: { stream: Stream }) {
       >
         {(rows) => <SnapshotTable caption={`Snapshots of ${stream.name}`} rows={rows} />}
       </Listing>
-      {scheduling ? <ScheduleDialog account={account} stream={stream.name} onClose={() => setScheduling(false)} /> : null}
+      {scheduling ? (
+        <ScheduleDialog account={account} stream={stream.name} onClose={() => setScheduling(false)} />
+      ) : null}
       {taking ? <TakeDialog stream={stream} onClose={() => setTaking(false)} /> : null}
     </>
   );

@@ -21,7 +21,11 @@ export function useSnapshots(account: string) {
   return useQuery({
     queryKey: ['snapshots', account],
     queryFn: async () =>
-      body(await api.GET('/v1/accounts/{account}/snapshots', { params: { path: { account }, query: { 'page[size]': 200 } } })).data.toReversed(),
+      body(
+        await api.GET('/v1/accounts/{account}/snapshots', {
+          params: { path: { account }, query: { 'page[size]': 200 } },
+        }),
+      ).data.toReversed(),
     refetchInterval: (query) => (query.state.data?.some(isWorking) ? WHILE_WORKING_MS : live),
   });
 }
@@ -47,7 +51,8 @@ export function useRestoreSnapshot(snapshot: Snapshot) {
   });
 }
 
-export const contentUrl = (snapshot: Snapshot) => `/v1/accounts/${snapshot.account_id}/snapshots/${snapshot.id}/content`;
+export const contentUrl = (snapshot: Snapshot) =>
+  `/v1/accounts/${snapshot.account_id}/snapshots/${snapshot.id}/content`;
 
 /** The bucket that a stream holds, if any. */
 export const bucketOf = (stream: string) => /^(?:KV|OBJ)_([\w-]+)$/.exec(stream)?.[1];

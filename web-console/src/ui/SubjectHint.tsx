@@ -31,7 +31,13 @@ export function SubjectHint({ subject, onReplace, many }: Props) {
 }
 
 /** The hints for a list of subjects. `onChange` gets the whole corrected list. */
-export function SubjectListHints({ subjects, onChange }: { subjects: readonly string[]; onChange: (subjects: string[]) => void }) {
+export function SubjectListHints({
+  subjects,
+  onChange,
+}: {
+  subjects: readonly string[];
+  onChange: (subjects: string[]) => void;
+}) {
   const replace = (subject: string, meant: string[]) =>
     onChange([...new Set(subjects.flatMap((other) => (other === subject ? meant : other)))]);
   return [...new Set(subjects)].map((subject) => (

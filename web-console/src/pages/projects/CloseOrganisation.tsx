@@ -39,11 +39,13 @@ export function CloseOrganisation({ org }: { org: string }) {
         }))}
         consequence={
           <div className="stack">
-            <p>Every client is disconnected. Streams, buckets, snapshots and credentials are deleted. There is no undo.</p>
+            <p>
+              Every client is disconnected. Streams, buckets, snapshots and credentials are deleted. There is no undo.
+            </p>
             {billed ? (
               <p>
-                Open invoices stay due, and this month’s fee is not refunded. Usage that is not billed yet comes on a last invoice
-                three days after the month ends. You can still sign in to read and pay invoices.
+                Open invoices stay due, and this month’s fee is not refunded. Usage that is not billed yet comes on a
+                last invoice three days after the month ends. You can still sign in to read and pay invoices.
               </p>
             ) : null}
           </div>

@@ -26,7 +26,13 @@ export function DeleteForGood({ account, row, name }: { account: string; row: De
   };
   return (
     <>
-      <Button size="compact" look="danger" aria-label={`Delete for good: ${name}`} blocked={denied} onClick={() => setOpened(true)}>
+      <Button
+        size="compact"
+        look="danger"
+        aria-label={`Delete for good: ${name}`}
+        blocked={denied}
+        onClick={() => setOpened(true)}
+      >
         Delete for good
       </Button>
       <DangerDialog

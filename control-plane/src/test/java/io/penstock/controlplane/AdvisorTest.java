@@ -98,7 +98,9 @@ class AdvisorTest extends ApiTest {
 
     @Test
     void aFixTakesAnySizeThatRemovesNothing() {
-        api.post(tenant.accountPath() + "/streams", Map.of("name", "S", "subjects", List.of("s"), "retention", "workqueue"));
+        api.post(
+                tenant.accountPath() + "/streams",
+                Map.of("name", "S", "subjects", List.of("s"), "retention", "workqueue"));
         bean(TestingBroker.class).publish(tenant.account(), "s", "a job");
         JsonNode finding = check().get(0);
         assertThat(finding.at("/fixes/0/max_bytes").asLong()).isEqualTo(50_000_000);

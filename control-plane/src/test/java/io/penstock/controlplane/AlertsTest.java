@@ -277,7 +277,8 @@ class AlertsTest extends ApiTest {
         ApiClient.Answer made = api.post(
                 channels(tenant), Map.of("name", "chat", "type", "slack", "slack_url", receiver.url() + "/hush-1"));
         String id = made.text("id");
-        ApiClient.Answer changed = api.patch(channels(tenant) + "/" + id, Map.of("slack_url", receiver.url() + "/hush-2"));
+        ApiClient.Answer changed =
+                api.patch(channels(tenant) + "/" + id, Map.of("slack_url", receiver.url() + "/hush-2"));
         lagRule("0s", id);
         sampled(0, SampleOf.account(0, stream("", "", consumer("name:'<!here|&',num_pending:50", ""))));
 
@@ -298,17 +299,22 @@ class AlertsTest extends ApiTest {
                         Map.of("name", "pager", "type", "pagerduty", "url", receiver.url(), "routing_key", key + "\n"))
                 .text("id");
         String path = channels(tenant) + "/" + id;
-        for (Map<String, String> wrong : List.of(Map.of("url", receiver.url() + "/other"), Map.of("routing_key", "short"))) {
-            assertThat(api.patch(path, wrong).text("invalid_parameters.0.field")).isEqualTo("routing_key");
+        for (Map<String, String> wrong :
+                List.of(Map.of("url", receiver.url() + "/other"), Map.of("routing_key", "short"))) {
+            assertThat(api.patch(path, wrong).text("invalid_parameters.0.field"))
+                    .isEqualTo("routing_key");
         }
-        assertThat(api.post(path + "/actions/rotate", null, "Idempotency-Key", "k").status()).isEqualTo(409);
+        assertThat(api.post(path + "/actions/rotate", null, "Idempotency-Key", "k")
+                        .status())
+                .isEqualTo(409);
         lagRule("0s", id);
         lag(0, 50);
         lag(60, 0);
         api.post(path + "/actions/test", null);
 
         finished(id, 3);
-        assertThat(IntStream.range(0, 4).mapToObj(n -> received(n).path("event_action").asText()))
+        assertThat(IntStream.range(0, 4)
+                        .mapToObj(n -> received(n).path("event_action").asText()))
                 .containsExactly("trigger", "resolve", "trigger", "resolve");
         assertThat(List.of(received(0), received(1))).allSatisfy(event -> {
             assertThat(event.path("dedup_key")).isEqualTo(alerts().at("/0/id"));
@@ -322,11 +328,14 @@ class AlertsTest extends ApiTest {
     void deadLettersFireTheDefaultRuleAndAdviceDoesNot() throws SQLException {
         String rules = tenant.accountPath() + "/alert-rules";
         api.post(rules, Map.of("name", "all"));
-        assertThat(api.post(rules, Map.of("name", "dead", "findings", List.of("dead_letters_waiting"))).text("findings.0"))
+        assertThat(api.post(rules, Map.of("name", "dead", "findings", List.of("dead_letters_waiting")))
+                        .text("findings.0"))
                 .isEqualTo("dead_letters_waiting");
         api.post(tenant.accountPath() + "/streams", Map.of("name", "FAILED", "subjects", List.of("dead.>")));
         Sample sample = SampleOf.account(
-                0, stream("config:{name:'FAILED',subjects:['dead.>'],max_bytes:-1}", ""), stream("", "", consumer("", "")));
+                0,
+                stream("config:{name:'FAILED',subjects:['dead.>'],max_bytes:-1}", ""),
+                stream("", "", consumer("", "")));
         bean(TestingBroker.class).publish(tenant.account(), "dead.unrelated", "x");
         sampled(0, sample);
         assertThat(alerts()).isEmpty();
@@ -350,7 +359,8 @@ class AlertsTest extends ApiTest {
         ApiClient.Answer made =
                 api.post(rules, SampleOf.json("name:'r',metric:'stream_bytes',threshold_percent:80,stream:'orders'"));
         assertThat(made.text("warnings.0")).endsWith("there is no stream orders. Did you mean ORDERS?");
-        assertThat(api.patch("/v1/alert-rules/" + made.text("id"), Map.of("stream", "ORDERS")).text("warnings.0"))
+        assertThat(api.patch("/v1/alert-rules/" + made.text("id"), Map.of("stream", "ORDERS"))
+                        .text("warnings.0"))
                 .contains("a percentage needs a limit");
         assertThat(api.get(rules).body().at("/data/0/warnings")).hasSize(1);
         api.patch(tenant.accountPath() + "/streams/ORDERS", Map.of("max_bytes", 1_000_000), "If-Match", "*");
@@ -363,14 +373,18 @@ class AlertsTest extends ApiTest {
         String rule = lagRule("0s", hook);
         lag(0, 50);
         PostgresResource.force("insert into alert_rule select id || n, org_id, account_id, name || n, false, condition,"
-                + " channel_ids, version, created_at, updated_at from alert_rule, generate_series(1, 99) n where id = '" + rule + "'");
-        assertThat(api.post(tenant.accountPath() + "/alert-rules", Map.of("name", "more")).code())
+                + " channel_ids, version, created_at, updated_at from alert_rule, generate_series(1, 99) n where id = '"
+                + rule + "'");
+        assertThat(api.post(tenant.accountPath() + "/alert-rules", Map.of("name", "more"))
+                        .code())
                 .isEqualTo("state_conflict");
 
         api.patch(tenant.accountPath(), Map.of("deletion_protection", false), "If-Match", "*");
         api.delete(tenant.accountPath(), "If-Match", "*");
-        String next = api.post("/v1/projects/" + tenant.project() + "/accounts", Map.of("name", "next")).text("id");
-        assertThat(api.post("/v1/accounts/" + next + "/alert-rules", Map.of("name", "more")).status())
+        String next = api.post("/v1/projects/" + tenant.project() + "/accounts", Map.of("name", "next"))
+                .text("id");
+        assertThat(api.post("/v1/accounts/" + next + "/alert-rules", Map.of("name", "more"))
+                        .status())
                 .isEqualTo(201);
         Await.until(PATIENT, () -> {
             bean(Sampler.class).sampleNow(tenant.account());

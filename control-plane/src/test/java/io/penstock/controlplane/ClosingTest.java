@@ -30,8 +30,10 @@ class ClosingTest extends PlanTest {
 
         assertThat(tenant.api().get(org).text("state")).isEqualTo("closed");
         Answer gone = tenant.api().get(tenant.accountPath());
-        assertThat(Instant.parse(gone.text("params.purge_at"))).isBefore(Instant.parse(gone.text("params.deleted_at")).plus(Duration.ofHours(2)));
-        await(() -> plans.entry(tenant.org()) != null && plans.entry(tenant.org()).path("closed").asBoolean());
+        assertThat(Instant.parse(gone.text("params.purge_at")))
+                .isBefore(Instant.parse(gone.text("params.deleted_at")).plus(Duration.ofHours(2)));
+        await(() -> plans.entry(tenant.org()) != null
+                && plans.entry(tenant.org()).path("closed").asBoolean());
         assertThat(machine.get(org).status()).isIn(401, 404);
         assertThat(List.of(
                         createAccount(tenant, "again", Map.of()),
@@ -44,8 +46,12 @@ class ClosingTest extends PlanTest {
     void closingNeedsAnOwnerTheNameAndUnprotectedAccounts() {
         Tenant tenant = Tenant.signedUp(base, "stays");
         assertThat(close(tenant, tenant.join(base, "admin", null)).status()).isEqualTo(403);
-        assertThat(close(tenant, Tenant.signedUp(base, "stranger").api()).status()).isEqualTo(404);
-        assertThat(tenant.api().post("/v1/orgs/" + tenant.org() + "/actions/close", Map.of("name", "another")).code()).isEqualTo("validation_failed");
+        assertThat(close(tenant, Tenant.signedUp(base, "stranger").api()).status())
+                .isEqualTo(404);
+        assertThat(tenant.api()
+                        .post("/v1/orgs/" + tenant.org() + "/actions/close", Map.of("name", "another"))
+                        .code())
+                .isEqualTo("validation_failed");
         succeeded(tenant.api().patch(tenant.accountPath(), Map.of("deletion_protection", true)));
         assertThat(close(tenant, tenant.api()).code()).isEqualTo("deletion_protected");
         restrict(tenant, "suspended", "stop_all", "legal");
@@ -59,7 +65,8 @@ class ClosingTest extends PlanTest {
         succeeded(close(tenant, tenant.api()));
         restrict(tenant, "suspended", "stop_all", "payment_overdue");
 
-        assertThat(tenant.api().post("/v1/orgs", Map.of("name", "fresh")).code()).isEqualTo("payment_required");
+        assertThat(tenant.api().post("/v1/orgs", Map.of("name", "fresh")).code())
+                .isEqualTo("payment_required");
         BillingSamples.install(billing);
         succeeded(tenant.api().get("/v1/orgs/" + tenant.org() + "/invoices"));
     }
@@ -74,6 +81,7 @@ class ClosingTest extends PlanTest {
 
     private static Answer close(Tenant tenant, ApiClient caller) {
         String org = "/v1/orgs/" + tenant.org();
-        return caller.post(org + "/actions/close", Map.of("name", tenant.api().get(org).text("name") + " "));
+        return caller.post(
+                org + "/actions/close", Map.of("name", tenant.api().get(org).text("name") + " "));
     }
 }

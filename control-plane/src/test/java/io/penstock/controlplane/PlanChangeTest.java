@@ -31,22 +31,47 @@ class PlanChangeTest extends PlanTest {
     private static final String STORAGE = "/jetstream/storage_bytes";
     private static final Map<String, Long> FREE = Map.of();
     private static final Map<String, Long> PRO = Map.of(
-            "accounts", 50L, "storage_bytes", 1024 * GIB, "connections", 10_000L, "streams", 5_000L, "payload_bytes", 8 * MIB, "leaf_nodes", 50L);
+            "accounts",
+            50L,
+            "storage_bytes",
+            1024 * GIB,
+            "connections",
+            10_000L,
+            "streams",
+            5_000L,
+            "payload_bytes",
+            8 * MIB,
+            "leaf_nodes",
+            50L);
 
     @Test
     void upgradeRaisesWhatThePreviewShowedAndKeepsWhatTheTenantSet() {
         Tenant tenant = Tenant.signedUp(base, "grows");
-        succeeded(setLimits(tenant, tenant.account(), Map.of("leaf_nodes", 2, "connections", 100, "payload_bytes", 1024)));
+        succeeded(setLimits(
+                tenant, tenant.account(), Map.of("leaf_nodes", 2, "connections", 100, "payload_bytes", 1024)));
         succeeded(setLimits(tenant, tenant.account(), Collections.singletonMap("payload_bytes", null)));
         assertThat(preview(tenant, PRO))
-                .isEqualTo(Map.of("storage_bytes", 514 * GIB, "connections", 5_025L, "streams", 2_525L, "payload_bytes", 8 * MIB));
+                .isEqualTo(Map.of(
+                        "storage_bytes",
+                        514 * GIB,
+                        "connections",
+                        5_025L,
+                        "streams",
+                        2_525L,
+                        "payload_bytes",
+                        8 * MIB));
 
         move(tenant, PRO);
 
         assertThat(value(tenant, tenant.account(), STORAGE)).isEqualTo(514 * GIB);
         assertThat(value(tenant, tenant.account(), "/connections")).isEqualTo(5_025);
         assertThat(value(tenant, tenant.account(), "/leaf_nodes")).isEqualTo(2);
-        await(() -> bean(TestingAccountService.class).account(tenant.account()).limits().path("payload_bytes").asLong() == 8 * MIB);
+        await(() -> bean(TestingAccountService.class)
+                        .account(tenant.account())
+                        .limits()
+                        .path("payload_bytes")
+                        .asLong()
+                == 8 * MIB);
         assertThat(value(tenant, create(tenant, Map.of()), "/payload_bytes")).isEqualTo(8 * MIB);
     }
 
@@ -74,7 +99,9 @@ class PlanChangeTest extends PlanTest {
         preview(tenant, FREE);
         assertThat(billing.calls().stream().filter(call -> call.path().endsWith("/in-use")))
                 .singleElement()
-                .satisfies(call -> assertThat(call.body()).asString(StandardCharsets.UTF_8).contains("\"storage_bytes\":" + 9 * GIB));
+                .satisfies(call -> assertThat(call.body())
+                        .asString(StandardCharsets.UTF_8)
+                        .contains("\"storage_bytes\":" + 9 * GIB));
 
         move(tenant, FREE);
 
@@ -82,7 +109,8 @@ class PlanChangeTest extends PlanTest {
         assertThat(value(tenant, tenant.account(), STORAGE)).isBetween(12 * GIB - 3, 12 * GIB);
         assertThat(value(tenant, tiered, "/tiers/R3/storage_bytes")).isEqualTo(GIB);
         assertThat(limits(tenant).path("limits"))
-                .allSatisfy(line -> assertThat(line.path("used").asLong()).isBetween(0L, line.path("allowed").asLong()));
+                .allSatisfy(line -> assertThat(line.path("used").asLong())
+                        .isBetween(0L, line.path("allowed").asLong()));
     }
 
     @Test
@@ -95,7 +123,11 @@ class PlanChangeTest extends PlanTest {
         UseReports reports = bean(UseReports.class);
         reports.run(new DueTasks.Task(reports.kind(), tenant.org(), tenant.org(), "", 0));
 
-        assertThat(billing.calls().stream().filter(call -> call.path().endsWith("/in-use")).toList().getLast().body())
+        assertThat(billing.calls().stream()
+                        .filter(call -> call.path().endsWith("/in-use"))
+                        .toList()
+                        .getLast()
+                        .body())
                 .asString(StandardCharsets.UTF_8)
                 .contains(Long.toString(20 * GIB));
     }
@@ -123,7 +155,10 @@ class PlanChangeTest extends PlanTest {
 
         move(tenant, FREE);
 
-        await(() -> tenant.api().post(tenant.accountPath() + "/actions/restore", Map.of()).status() == 202);
+        await(() -> tenant.api()
+                        .post(tenant.accountPath() + "/actions/restore", Map.of())
+                        .status()
+                == 202);
         assertThat(value(tenant, tenant.account(), STORAGE)).isEqualTo(10 * GIB);
     }
 
@@ -135,7 +170,8 @@ class PlanChangeTest extends PlanTest {
         assertThat(value(tenant, create(tenant, Map.of()), "/payload_bytes")).isEqualTo(8 * MIB);
 
         Map<String, Long> tooLarge = Map.of("payload_bytes", 8 * MIB + 1);
-        for (Answer refused : List.of(setLimits(tenant, tenant.account(), tooLarge), createAccount(tenant, "large", tooLarge))) {
+        for (Answer refused :
+                List.of(setLimits(tenant, tenant.account(), tooLarge), createAccount(tenant, "large", tooLarge))) {
             assertThat(refused.text("invalid_parameters.0.reason")).startsWith("at most 8 MiB");
         }
     }
@@ -157,7 +193,10 @@ class PlanChangeTest extends PlanTest {
 
     /** The new value of each limit that changes in the tenant's first account. */
     private Map<String, Long> preview(Tenant tenant, Map<String, Long> plan) {
-        billing.on("GET", ".*/target", call -> TestingBilling.json(200, Map.of("limits", planLimits(plan), "plan_limits", planLimits(plan))));
+        billing.on(
+                "GET",
+                ".*/target",
+                call -> TestingBilling.json(200, Map.of("limits", planLimits(plan), "plan_limits", planLimits(plan))));
         billing.on("PUT", ".*/in-use", call -> TestingBilling.json(200, Map.of("due_in_seconds", 3_600)));
         billing.on("GET", ".*/preview", call -> TestingBilling.json(200, BillingSamples.sample("SubscriptionPreview")));
         return succeeded(tenant.api().get("/v1/orgs/" + tenant.org() + "/subscription/preview?plan=other"))
@@ -165,7 +204,9 @@ class PlanChangeTest extends PlanTest {
                 .path("account_limits")
                 .valueStream()
                 .filter(change -> change.path("account_id").asText().equals(tenant.account()))
-                .collect(Collectors.toMap(change -> change.path("limit").asText(), change -> change.path("to").asLong()));
+                .collect(Collectors.toMap(
+                        change -> change.path("limit").asText(),
+                        change -> change.path("to").asLong()));
     }
 
     private static String create(Tenant tenant, Map<String, ?> limits) {
@@ -173,11 +214,16 @@ class PlanChangeTest extends PlanTest {
     }
 
     private static long value(Tenant tenant, String account, String pointer) {
-        return tenant.api().get("/v1/accounts/" + account).body().at("/limits" + pointer).asLong();
+        return tenant.api()
+                .get("/v1/accounts/" + account)
+                .body()
+                .at("/limits" + pointer)
+                .asLong();
     }
 
     private static void reserve(Tenant tenant, long bytes) {
         String config = "{\"name\":\"S\",\"subjects\":[\"s\"],\"max_bytes\":%d,\"num_replicas\":1}".formatted(bytes);
-        bean(TestingBroker.class).request(tenant.account(), "$JS.API.STREAM.CREATE.S", config.getBytes(StandardCharsets.UTF_8));
+        bean(TestingBroker.class)
+                .request(tenant.account(), "$JS.API.STREAM.CREATE.S", config.getBytes(StandardCharsets.UTF_8));
     }
 }

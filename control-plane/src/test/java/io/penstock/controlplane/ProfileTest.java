@@ -49,7 +49,8 @@ class ProfileTest extends PlanTest {
         succeeded(api.post(ACTIONS + "change-name", Map.of("name", " Inès\u00a0 Müller\r\n")));
         assertThat(api.get("/v1/me").text("user.name")).isEqualTo("Inès Müller");
         assertThat(List.of(" ", "a\0b", "x".repeat(101)))
-                .allMatch(name -> api.post(ACTIONS + "change-name", Map.of("name", name)).status() >= 400);
+                .allMatch(name ->
+                        api.post(ACTIONS + "change-name", Map.of("name", name)).status() >= 400);
     }
 
     @Test
@@ -78,7 +79,9 @@ class ProfileTest extends PlanTest {
         assertThat(directory.findByEmail(next).orElseThrow().id()).isEqualTo(sub);
         assertThat(mailed(former, "has the address (\\S+)\\.")).isEqualTo(next);
         assertThat(api.get(channels).raw().body()).contains(next).doesNotContain(former);
-        assertThat(api.post("/v1/password-reset/confirm", Map.of("token", reset, "password", PASSWORD)).status()).isEqualTo(409);
+        assertThat(api.post("/v1/password-reset/confirm", Map.of("token", reset, "password", PASSWORD))
+                        .status())
+                .isEqualTo(409);
         assertThat(confirm(api, next, code).status()).isEqualTo(409);
     }
 
@@ -123,11 +126,13 @@ class ProfileTest extends PlanTest {
     }
 
     private Answer changePassword(String current) {
-        return api.post(ACTIONS + "change-password", Map.of("current_password", current, "password", "the second password"));
+        return api.post(
+                ACTIONS + "change-password", Map.of("current_password", current, "password", "the second password"));
     }
 
     private Answer request(String password) {
-        return api.post(ACTIONS + "change-email", Map.of("email", next.toUpperCase(Locale.ROOT), "current_password", password));
+        return api.post(
+                ACTIONS + "change-email", Map.of("email", next.toUpperCase(Locale.ROOT), "current_password", password));
     }
 
     private String code() {
@@ -141,10 +146,13 @@ class ProfileTest extends PlanTest {
 
     /** Waits for a mail that matches, and returns the first group. */
     private static String mailed(String to, String regex) {
-        return Await.until(Duration.ofSeconds(60), () -> List.copyOf(bean(MockMailbox.class).getMailsSentTo(to)).stream()
-                .flatMap(mail -> Pattern.compile(regex).matcher(mail.getText()).results())
-                .map(found -> found.group(1))
-                .findFirst()
-                .orElse(null));
+        return Await.until(
+                Duration.ofSeconds(60),
+                () -> List.copyOf(bean(MockMailbox.class).getMailsSentTo(to)).stream()
+                        .flatMap(mail ->
+                                Pattern.compile(regex).matcher(mail.getText()).results())
+                        .map(found -> found.group(1))
+                        .findFirst()
+                        .orElse(null));
     }
 }

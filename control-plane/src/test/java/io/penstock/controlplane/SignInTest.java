@@ -191,8 +191,14 @@ class SignInTest extends ApiTest {
         assertThat(owner.get("/v1/me").text("staff")).isEqualTo("true");
         assertThat(bySso.get("/v1/me").text("staff")).isEqualTo("false");
         for (String path : List.of(
-                "/v1/me/actions/change-password", "/v1/me/actions/change-email", "/v1/me/actions/confirm-email",
-                "/v1/orgs", "/v1/me/actions/delete", "/v1/invitations/accept", FACTOR + "start", FACTOR + "remove")) {
+                "/v1/me/actions/change-password",
+                "/v1/me/actions/change-email",
+                "/v1/me/actions/confirm-email",
+                "/v1/orgs",
+                "/v1/me/actions/delete",
+                "/v1/invitations/accept",
+                FACTOR + "start",
+                FACTOR + "remove")) {
             assertThat(bySso.post(path, Map.of()).code()).as(path).isEqualTo("permission_denied");
         }
         assertThat(owner.anotherSession(second).get(org).status()).isEqualTo(404);
@@ -257,9 +263,12 @@ class SignInTest extends ApiTest {
         TestingIdentityBroker keycloak = bean(TestingIdentityBroker.class);
         putSso(owner, issuer("/a"));
         List<Answer> meanwhile = new CopyOnWriteArrayList<>();
-        keycloak.duringNextPut(tenant.org(), () -> meanwhile.addAll(
-                List.of(putSso(owner, issuer("/c")), owner.delete(org + "/sso"), policy(owner, true, false))));
-        assertThat(putSso(owner.anotherSession(tenant.org()), issuer("/b")).text("issuer")).isEqualTo(issuer("/b"));
+        keycloak.duringNextPut(
+                tenant.org(),
+                () -> meanwhile.addAll(
+                        List.of(putSso(owner, issuer("/c")), owner.delete(org + "/sso"), policy(owner, true, false))));
+        assertThat(putSso(owner.anotherSession(tenant.org()), issuer("/b")).text("issuer"))
+                .isEqualTo(issuer("/b"));
         assertThat(meanwhile).extracting(Answer::code).containsOnly("operation_in_progress");
         assertThat(keycloak.provider(tenant.org()).issuer()).isEqualTo(issuer("/b"));
     }
@@ -284,7 +293,8 @@ class SignInTest extends ApiTest {
         putSso(owner, issuer("/a"));
         assertThat(putDomain(owner, " @Example.COM ").text("required_domain")).isEqualTo("example.com");
         assertThat(putSso(owner, issuer("/a")).text("required_domain")).isEqualTo("example.com");
-        assertThat(List.of(".*", "a.com, b.com", "ada@a.com", "@")).allMatch(typed -> putDomain(owner, typed).status() == 422);
+        assertThat(List.of(".*", "a.com, b.com", "ada@a.com", "@"))
+                .allMatch(typed -> putDomain(owner, typed).status() == 422);
         ApiClient bySso = owner.anotherSession(tenant.org());
         policy(bySso, true, false);
         assertThat(putDomain(bySso, "other.com").code()).isEqualTo("has_dependents");

@@ -39,7 +39,8 @@ class SnapshotSchedulesTest extends ApiTest {
     }
 
     private ApiClient.Answer schedule(String stream, String every, int keep) {
-        return api.post(schedules, Map.of("stream", stream, "every", every, "keep", keep, "start_at", "2020-01-01T03:00:00Z"));
+        return api.post(
+                schedules, Map.of("stream", stream, "every", every, "keep", keep, "start_at", "2020-01-01T03:00:00Z"));
     }
 
     /** Makes the schedule due and returns the snapshot of that run. */
@@ -55,7 +56,10 @@ class SnapshotSchedulesTest extends ApiTest {
         }
         return Await.until(Duration.ofSeconds(60), () -> {
             JsonNode last = api.get(schedules + "/KV_B").body().path("last_snapshot");
-            return last.path("id").equals(before) || "creating".equals(last.path("state").asText()) ? null : last;
+            return last.path("id").equals(before)
+                            || "creating".equals(last.path("state").asText())
+                    ? null
+                    : last;
         });
     }
 
@@ -77,7 +81,9 @@ class SnapshotSchedulesTest extends ApiTest {
         JsonNode failed = run();
         assertThat(failed.path("error").asText()).contains("KV_B was deleted");
         assertThat(ids()).containsExactly(byHand, kept, failed.path("id").asText());
-        assertThat(api.get(snapshots + "/" + failed.path("id").asText() + "/content").status()).isEqualTo(409);
+        assertThat(api.get(snapshots + "/" + failed.path("id").asText() + "/content")
+                        .status())
+                .isEqualTo(409);
 
         assertThat(api.delete(schedules + "/KV_B").status()).isEqualTo(204);
         assertThat(ids()).containsExactly(byHand, kept);
@@ -85,11 +91,14 @@ class SnapshotSchedulesTest extends ApiTest {
 
     @Test
     void aBucketComesBackUnderItsOwnNameAndAViewerCannotDownloadIt() {
-        String snapshot = snapshots + "/" + api.post(snapshots, Map.of("stream", "KV_B")).text("id");
-        Await.until(Duration.ofSeconds(60), () -> "ready".equals(api.get(snapshot).text("state")) ? snapshot : null);
+        String snapshot =
+                snapshots + "/" + api.post(snapshots, Map.of("stream", "KV_B")).text("id");
+        Await.until(
+                Duration.ofSeconds(60), () -> "ready".equals(api.get(snapshot).text("state")) ? snapshot : null);
 
         assertThat(api.get(snapshot + "/content").header("Content-Type")).isEqualTo("application/zip");
-        assertThat(tenant.join(base, "viewer", null).get(snapshot + "/content").text("params.permission")).isEqualTo("messages:read");
+        assertThat(tenant.join(base, "viewer", null).get(snapshot + "/content").text("params.permission"))
+                .isEqualTo("messages:read");
 
         String restore = snapshot + "/actions/restore";
         assertThat(api.post(restore, Map.of("name", "KV_other")).code()).isEqualTo("validation_failed");
@@ -101,7 +110,8 @@ class SnapshotSchedulesTest extends ApiTest {
     @Test
     void schedulesAreBounded() {
         for (String every : List.of("59m59s", "744h1s", "daily")) {
-            assertThat(schedule("KV_B", every, 1).text("invalid_parameters.0.field")).isEqualTo("every");
+            assertThat(schedule("KV_B", every, 1).text("invalid_parameters.0.field"))
+                    .isEqualTo("every");
         }
         assertThat(schedule("KV_B", "744h", 80).status()).isEqualTo(201);
         assertThat(schedule("KV_B", "24h", 1).code()).isEqualTo("already_exists");
@@ -109,7 +119,11 @@ class SnapshotSchedulesTest extends ApiTest {
             api.post(tenant.accountPath() + "/streams", Map.of("name", "S" + i));
             assertThat(schedule("S" + i, "744h", 1).status()).isEqualTo(i <= 20 ? 201 : 409);
         }
-        assertThat(api.patch(schedules + "/KV_B", Map.of("keep", 81), "If-Match", "*").status()).isEqualTo(200);
-        assertThat(api.patch(schedules + "/KV_B", Map.of("keep", 82), "If-Match", "*").text("invalid_parameters.0.reason")).contains("the others keep 19");
+        assertThat(api.patch(schedules + "/KV_B", Map.of("keep", 81), "If-Match", "*")
+                        .status())
+                .isEqualTo(200);
+        assertThat(api.patch(schedules + "/KV_B", Map.of("keep", 82), "If-Match", "*")
+                        .text("invalid_parameters.0.reason"))
+                .contains("the others keep 19");
     }
 }

@@ -31,17 +31,25 @@ import org.junit.jupiter.api.Test;
 @TestProfile(QuickProfile.class)
 class StandingTest extends PlanTest {
     /** With every read and all of billing, this is what a suspended organisation may do. */
-    private static final Pattern WHILE_SUSPENDED = Pattern.compile(
-            "(?!deleteRevocation)(delete|revoke|remove|purge).*" + "|closeOrganization|createRevocation|declineOffer|dismissOnboarding"
-                    + "|cancelSchedule|cancelRedrive|discardDeadLetters|declineStreamOffer"
-                    + "|check(Advisor|ScopeTemplate)|(dismiss|restore)Finding|kickConnection|stopCollectingEdgeStream"
-                    + "|put(Sso|SignInPolicy)|(start|confirm|verify)SecondFactor");
+    private static final Pattern WHILE_SUSPENDED = Pattern.compile("(?!deleteRevocation)(delete|revoke|remove|purge).*"
+            + "|closeOrganization|createRevocation|declineOffer|dismissOnboarding"
+            + "|cancelSchedule|cancelRedrive|discardDeadLetters|declineStreamOffer"
+            + "|check(Advisor|ScopeTemplate)|(dismiss|restore)Finding|kickConnection|stopCollectingEdgeStream"
+            + "|put(Sso|SignInPolicy)|(start|confirm|verify)SecondFactor");
 
     private static final Pattern ALSO_WHILE_RESTRICTED = Pattern.compile(
             "(update|rotate).*|(pause|resume|reset|unpin)Consumer|deleteRevocation|redriveDeadLetters|promoteMirror");
 
-    private static final Set<String> OF_NO_ORGANISATION =
-            Set.of("logout", "deleteMe", "changeName", "changePassword", "changeEmail", "confirmEmail", "createOrganization", "acceptInvitation", "previewInvitation");
+    private static final Set<String> OF_NO_ORGANISATION = Set.of(
+            "logout",
+            "deleteMe",
+            "changeName",
+            "changePassword",
+            "changeEmail",
+            "confirmEmail",
+            "createOrganization",
+            "acceptInvitation",
+            "previewInvitation");
 
     private final TestingAccountService accountService = bean(TestingAccountService.class);
 

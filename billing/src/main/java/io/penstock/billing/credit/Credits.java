@@ -76,7 +76,8 @@ public class Credits {
         return add(orgId, amount, reason, null, recordedBy, true);
     }
 
-    private CreditView add(String orgId, long amount, String reason, Instant expiresAt, String grantedBy, boolean prepaid) {
+    private CreditView add(
+            String orgId, long amount, String reason, Instant expiresAt, String grantedBy, boolean prepaid) {
         requireAmount(amount);
         if (expiresAt != null && (!expiresAt.isAfter(clock.now()) || expiresAt.isAfter(LATEST_EXPIRY))) {
             throw Problem.invalid("expires_at", "a time in the future, or null for a credit that does not expire");

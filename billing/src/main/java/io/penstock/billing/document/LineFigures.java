@@ -22,16 +22,15 @@ final class LineFigures {
         BigDecimal quantity = new BigDecimal(line.quantity());
         if (FEE_UNIT.equals(line.unit()) && quantity.abs().compareTo(BigDecimal.ONE) != 0) {
             int days = BillingPeriod.of(line.periodStart()).month().lengthOfMonth();
-            return rounded(quantity.multiply(BigDecimal.valueOf(days)), DAY_DECIMALS, RoundingMode.HALF_UP) + " of " + days + " days";
+            return rounded(quantity.multiply(BigDecimal.valueOf(days)), DAY_DECIMALS, RoundingMode.HALF_UP) + " of "
+                    + days + " days";
         }
         return measured(quantity) + " " + line.unit();
     }
 
     /** Null if the line has no allowance. */
     static String included(InvoiceView.Line line) {
-        return line.included() == null
-                ? null
-                : measured(new BigDecimal(line.included())) + " included";
+        return line.included() == null ? null : measured(new BigDecimal(line.included())) + " included";
     }
 
     /** Empty for tiers and packages. */

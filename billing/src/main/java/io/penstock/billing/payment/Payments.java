@@ -93,9 +93,11 @@ public class Payments {
      * authentication for the same plan is still open or has failed.
      */
     private Optional<Payment> resumeUpfront(String orgId, String planKey) {
-        Payment earlier =
-                transactions.tenant(orgId, () -> attempts.unresolved(orgId, null)).orElse(null);
-        if (earlier == null || (earlier.state == Payment.State.PENDING && clock.now().isBefore(earlier.cancelAt))) {
+        Payment earlier = transactions
+                .tenant(orgId, () -> attempts.unresolved(orgId, null))
+                .orElse(null);
+        if (earlier == null
+                || (earlier.state == Payment.State.PENDING && clock.now().isBefore(earlier.cancelAt))) {
             return Optional.empty();
         }
         boolean resumed = earlier.state == Payment.State.REQUIRES_ACTION && planKey.equals(earlier.planKey);

@@ -84,7 +84,12 @@ class Webhooks {
                         """
                         update payment set dispute_status = ?, dispute_refundable = ?, disputed_at = ?
                         where reference = ? and kind <> 'BANK_TRANSFER' returning org_id
-                        """, row -> row.getString(1), dispute.status(), dispute.refundable(), clock.now(), dispute.chargeReference()))
+                        """,
+                        row -> row.getString(1),
+                        dispute.status(),
+                        dispute.refundable(),
+                        clock.now(),
+                        dispute.chargeReference()))
                 .ifPresent(orgId -> LOG.warnf("dispute %s of %s is %s", dispute.id(), orgId, dispute.status()));
     }
 

@@ -63,9 +63,10 @@ public class MoneyResource {
                     "credit",
                     key,
                     () -> form.prepaid()
-                            ? credits.prepay(org, form.amount(), form.reason(), caller.id()).id()
+                            ? credits.prepay(org, form.amount(), form.reason(), caller.id())
+                                    .id()
                             : credits.grant(org, form.amount(), form.reason(), form.expiresAt(), caller.id())
-                            .id());
+                                    .id());
             return credits.view(org, id);
         });
     }

@@ -89,7 +89,8 @@ public class Estimates {
                 .findFirst();
         BigDecimal quantity = rated.stream().map(RatedUsage::quantity).reduce(BigDecimal.ZERO, combine);
         BigDecimal planQuantity = onPlan.map(RatedUsage::quantity).orElse(BigDecimal.ZERO);
-        BigDecimal allowance = cap != null ? cap : onPlan.map(RatedUsage::included).orElse(BigDecimal.ZERO);
+        BigDecimal allowance =
+                cap != null ? cap : onPlan.map(RatedUsage::included).orElse(BigDecimal.ZERO);
         // What an earlier plan left of its allowance is gone, and what was used on it does not count against this one.
         BigDecimal included = meter == PricedMeter.CONNECTIONS || allowance.signum() == 0
                 ? allowance

@@ -22,7 +22,13 @@ class FirstPurchase {
     private final Credits credits;
     private final TaxRates taxRates;
 
-    FirstPurchase(Catalog catalog, Subscriptions subscriptions, UnpaidOwners owners, Payments payments, Credits credits, TaxRates taxRates) {
+    FirstPurchase(
+            Catalog catalog,
+            Subscriptions subscriptions,
+            UnpaidOwners owners,
+            Payments payments,
+            Credits credits,
+            TaxRates taxRates) {
         this.catalog = catalog;
         this.subscriptions = subscriptions;
         this.owners = owners;

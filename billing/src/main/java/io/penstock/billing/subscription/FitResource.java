@@ -39,7 +39,13 @@ public class FitResource {
     /** The time until a scheduled change is next checked against the use; null if none will be. */
     record Receipt(Long dueInSeconds) {}
 
-    FitResource(Transactions transactions, Customers customers, Subscriptions subscriptions, Quotes quotes, Entitled entitled, Bodies bodies) {
+    FitResource(
+            Transactions transactions,
+            Customers customers,
+            Subscriptions subscriptions,
+            Quotes quotes,
+            Entitled entitled,
+            Bodies bodies) {
         this.transactions = transactions;
         this.customers = customers;
         this.subscriptions = subscriptions;

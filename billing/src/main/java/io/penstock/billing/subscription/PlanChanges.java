@@ -85,7 +85,10 @@ public class PlanChanges {
             return;
         }
         UpfrontCharge charge = payments.chargeUpfront(
-                orgId, first.target().key(), first.dueNow(), "Upgrade to " + first.target().name());
+                orgId,
+                first.target().key(),
+                first.dueNow(),
+                "Upgrade to " + first.target().name());
         if (charge instanceof UpfrontCharge.NeedsAuthentication(String url)) {
             throw Problem.of(
                     402,

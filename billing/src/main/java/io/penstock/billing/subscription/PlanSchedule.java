@@ -127,7 +127,8 @@ public class PlanSchedule {
 
     private void applyScheduled(Customer customer, SubscriptionRow row, Instant now) {
         PlanVersion target = catalog.current().version(row.scheduledPlan, row.scheduledVersion);
-        List<Excess> excess = row.scheduledForced ? List.of() : excess(row, target, Excess.needed(customer.used, row.inUse));
+        List<Excess> excess =
+                row.scheduledForced ? List.of() : excess(row, target, Excess.needed(customer.used, row.inUse));
         if (excess.isEmpty()) {
             subscriptions.start(customer, row, target, row.retryAt == null ? row.scheduledAt : now, null);
             mail.changed(customer, row, target);
@@ -168,7 +169,8 @@ public class PlanSchedule {
     List<Excess> excess(Customer customer, SubscriptionRow row, PlanVersion target) {
         Map<String, Long> needed = Excess.needed(customer.used, row.inUse);
         boolean unmeasured = row.inUse != null && row.inUse.isEmpty();
-        if (unmeasured && target.price(customer.currency) < subscriptions.plan(row).price(customer.currency)) {
+        if (unmeasured
+                && target.price(customer.currency) < subscriptions.plan(row).price(customer.currency)) {
             needed.keySet().retainAll(Set.of("accounts", "projects", "members"));
         }
         return excess(row, target, needed);

@@ -30,8 +30,8 @@ class UnpaidOwners implements Liabilities {
     private final Subscriptions subscriptions;
     private final Catalog catalog;
 
-    UnpaidOwners(Transactions transactions, Sql sql, Customers customers, Subscriptions subscriptions,
-            Catalog catalog) {
+    UnpaidOwners(
+            Transactions transactions, Sql sql, Customers customers, Subscriptions subscriptions, Catalog catalog) {
         this.transactions = transactions;
         this.sql = sql;
         this.customers = customers;
@@ -59,7 +59,8 @@ class UnpaidOwners implements Liabilities {
                 .filter(plan -> plan.prices().values().stream().anyMatch(fee -> fee > 0))
                 .map(plan -> plan.key() + " " + plan.version())
                 .toArray(String[]::new);
-        return transactions.acrossTenants(() -> sql.first("""
+        return transactions.acrossTenants(() ->
+                sql.first("""
                 select from unnest(?::text[]) address
                 join unpaid_owner o on o.mailbox = sha256(convert_to(address, 'UTF8')) and o.org_id <> ?
                 join subscription s on s.org_id = o.org_id
@@ -129,7 +130,8 @@ class UnpaidOwners implements Liabilities {
     public boolean owes(String orgId) {
         Instant openMonth = subscriptions.row(orgId).openMonth;
         return subscriptions.timeline(orgId).phases().stream()
-                        .anyMatch(phase -> phase.plan().priced() && (phase.end() == null || phase.end().isAfter(openMonth)))
+                        .anyMatch(phase -> phase.plan().priced()
+                                && (phase.end() == null || phase.end().isAfter(openMonth)))
                 || sql.first("select from invoice where org_id = ? and status = 'OPEN' limit 1", row -> true, orgId)
                         .isPresent();
     }

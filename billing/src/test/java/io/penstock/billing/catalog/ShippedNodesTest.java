@@ -19,7 +19,9 @@ class ShippedNodesTest {
                 "deploy/helm/penstock/templates/broker/_config.tpl",
                 "deploy/systemd/etc/node.conf",
                 "local-stack/src/main/java/io/penstock/localstack/service/BrokerNode.java")) {
-            assertThat(Files.readString(Path.of("..", file))).as(file).contains("max_payload: " + Math.ceilDiv(sold, 1 << 20) + "MB");
+            assertThat(Files.readString(Path.of("..", file)))
+                    .as(file)
+                    .contains("max_payload: " + Math.ceilDiv(sold, 1 << 20) + "MB");
         }
     }
 }

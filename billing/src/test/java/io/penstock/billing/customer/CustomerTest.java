@@ -96,16 +96,19 @@ class CustomerTest extends BillingTest {
     void vatIdMustHaveItsCountrysFormAndOtherTaxNumbersPass() {
         String path = newOrg().path("/billing-profile");
         String profile = "{\"country\":\"%s\",\"tax_id\":\"%s\"}";
-        assertThat(api().put(path, profile.formatted("DE", "DE123")).expect(422).toString()).contains("DE123456789");
+        assertThat(api().put(path, profile.formatted("DE", "DE123")).expect(422).toString())
+                .contains("DE123456789");
         Map.of("DE", "DE1234567890", "AT", "AT12345678", "NL", "NL123456789", "GR", "EL123", "US", "1---")
-                .forEach((country, id) -> api().put(path, profile.formatted(country, id)).expect(422));
+                .forEach((country, id) ->
+                        api().put(path, profile.formatted(country, id)).expect(422));
         Map.of(
                         "AT", "atu 1234 5678",
                         "CH", "CHE-123.456.789 MWST",
                         "DE", "12/345/67890",
                         "IT", "DELMRA80A01H501U",
                         "MX", "DEL010101AB1")
-                .forEach((country, id) -> api().put(path, profile.formatted(country, id)).expect(200));
+                .forEach((country, id) ->
+                        api().put(path, profile.formatted(country, id)).expect(200));
     }
 
     @Test
@@ -113,10 +116,14 @@ class CustomerTest extends BillingTest {
         Org org = newOrg();
         String path = org.path("/billing-profile");
         for (String field : List.of("legal_name", "address_line1", "city", "po_number")) {
-            assertThat(api().put(path, "{\"" + field + "\":\"株式会社\"}").expect(422).get("detail").asText())
+            assertThat(api().put(path, "{\"" + field + "\":\"株式会社\"}")
+                            .expect(422)
+                            .get("detail")
+                            .asText())
                     .contains(field, "株", "Latin letters");
         }
         transactions.change(org.id(), () -> sql.update("update customer set legal_name = '株式会社', tax_id = 'DE123'"));
-        api().put(path, "{\"legal_name\":\"株式会社\",\"tax_id\":\"DE123\",\"city\":\"Tōkyō\"}").expect(200);
+        api().put(path, "{\"legal_name\":\"株式会社\",\"tax_id\":\"DE123\",\"city\":\"Tōkyō\"}")
+                .expect(200);
     }
 }

@@ -47,7 +47,8 @@ class RenderingTest {
 
     @Test
     void writesDaysRoundedQuantitiesAndMoney() {
-        assertThat(figures("0.117263292", "month", null, "185")).containsExactly("3.64 of 31 days", null, "185.00 a month");
+        assertThat(figures("0.117263292", "month", null, "185"))
+                .containsExactly("3.64 of 31 days", null, "185.00 a month");
         assertThat(figures("-0.5", "month", null, null)).containsExactly("-15.5 of 31 days", null, "");
         assertThat(figures("1", "month", null, "4.7")).containsExactly("1 month", null, "4.70 a month");
         assertThat(figures("0.000000012", "GB", "117.265531661", "0.085"))
@@ -55,8 +56,10 @@ class RenderingTest {
     }
 
     private static List<String> figures(String quantity, String unit, String included, String price) {
-        var line = new InvoiceView.Line("", LineKind.USAGE, "", null, START, END, quantity, unit, included, price, 0, 0);
-        return Arrays.asList(LineFigures.quantity(line), LineFigures.included(line), LineFigures.unitPrice(line, "EUR"));
+        var line =
+                new InvoiceView.Line("", LineKind.USAGE, "", null, START, END, quantity, unit, included, price, 0, 0);
+        return Arrays.asList(
+                LineFigures.quantity(line), LineFigures.included(line), LineFigures.unitPrice(line, "EUR"));
     }
 
     @Test

@@ -127,6 +127,7 @@ class ChargeCrashTest extends PayingTest {
                 .isInstanceOf(UpfrontCharge.Refused.class);
         worker.round();
         assertThat(stripe.refunded(card)).containsExactly(2900L);
-        assertThat(payments.chargeUpfront(payingOrg().id(), "pro", 2900, "Upgrade")).isEqualTo(new UpfrontCharge.NotByCard());
+        assertThat(payments.chargeUpfront(payingOrg().id(), "pro", 2900, "Upgrade"))
+                .isEqualTo(new UpfrontCharge.NotByCard());
     }
 }

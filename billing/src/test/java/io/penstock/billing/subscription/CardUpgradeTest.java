@@ -96,7 +96,9 @@ class CardUpgradeTest extends PayingTest {
         assertThat(upgrade().expect(402).toString()).contains("authentication with your bank failed");
 
         String superseded = bankPage();
-        assertThat(api().put(org.path("/subscription"), "{\"plan\":\"pro\"}").expect(402).toString())
+        assertThat(api().put(org.path("/subscription"), "{\"plan\":\"pro\"}")
+                        .expect(402)
+                        .toString())
                 .contains("authentication_url");
         stripe.authenticate(superseded);
         assertThat(stripe.charged(card)).isEmpty();

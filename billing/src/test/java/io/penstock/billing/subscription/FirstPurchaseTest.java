@@ -46,8 +46,11 @@ class FirstPurchaseTest extends InvoicingTest {
         Org second = ownedBy(first.id() + "+again@Example.com");
         String number = invoicesOf(first).getFirst().number();
 
-        assertThat(choose(second, "pro").expect(402).get("detail").asText()).contains("first invoice").doesNotContain(number);
-        assertThat(api().get(second.path("/subscription/preview?plan=pro")).text()).contains("first invoice");
+        assertThat(choose(second, "pro").expect(402).get("detail").asText())
+                .contains("first invoice")
+                .doesNotContain(number);
+        assertThat(api().get(second.path("/subscription/preview?plan=pro")).text())
+                .contains("first invoice");
         choose(customer(null, "US"), "pro").expect(200);
 
         payAll(first);
@@ -64,7 +67,8 @@ class FirstPurchaseTest extends InvoicingTest {
 
         payAll(org);
         report(org, true, List.of());
-        assertThat(api().get("/staff/tenants/" + org.id()).expect(200).toString()).doesNotContain(org.ownerEmail());
+        assertThat(api().get("/staff/tenants/" + org.id()).expect(200).toString())
+                .doesNotContain(org.ownerEmail());
     }
 
     @Test
@@ -142,7 +146,8 @@ class FirstPurchaseTest extends InvoicingTest {
         String transfer = "{\"amount\":%d,\"reason\":\"Transfer\",\"prepaid\":true%s}";
         assertThat(choose(org, "pro").expect(402).get("detail").asText()).contains("228.85 USD", org.id());
 
-        api().post(path, transfer.formatted(1, ",\"expires_at\":\"9000-01-01T00:00:00Z\"")).expect(422);
+        api().post(path, transfer.formatted(1, ",\"expires_at\":\"9000-01-01T00:00:00Z\""))
+                .expect(422);
         api().post(path, transfer.formatted(22_884, "")).expect(201);
         assertThat(choose(org, "pro").expect(402).get("detail").asText()).contains("0.01 USD");
         api().post(path, transfer.formatted(1, "")).expect(201);
@@ -183,13 +188,17 @@ class FirstPurchaseTest extends InvoicingTest {
         choose(org, "developer").expect(200);
 
         assertThat(lines(close(month, org))).startsWith("PRORATION 29", "FLAT 2900");
-        assertThat(invoicesOf(org)).singleElement().matches(invoice -> invoice.issuedAt().isBefore(month.end()));
+        assertThat(invoicesOf(org))
+                .singleElement()
+                .matches(invoice -> invoice.issuedAt().isBefore(month.end()));
     }
 
     @Test
     void largePrepaymentWaitsForASecondStaffMember() {
         Org org = customer(null, "US");
-        String id = transactions.tenant(org.id(), () -> credits.prepay(org.id(), 50_001, "Transfer", "usr_a")).id();
+        String id = transactions
+                .tenant(org.id(), () -> credits.prepay(org.id(), 50_001, "Transfer", "usr_a"))
+                .id();
         assertThat(creditBalance(org)).isZero();
 
         transactions.tenant(org.id(), () -> credits.approve(org.id(), id, "usr_b"));

@@ -226,14 +226,24 @@ class SubscriptionTest extends InvoicingTest {
         Org org = customer("pro", "US");
         String path = "/orgs/" + org.id() + "/subscription";
         use(org, 2, Map.of("streams", 3_000L));
-        assertThat(api().get(path + "/target?plan=free").expect(200).at("/limits/streams").asLong()).isEqualTo(150);
+        assertThat(api().get(path + "/target?plan=free")
+                        .expect(200)
+                        .at("/limits/streams")
+                        .asLong())
+                .isEqualTo(150);
         api().put(path + "/in-use", "{\"in_use\":{\"streams\":151}}").expect(200);
-        assertThat(choose(org, "free").expect(409).at("/params/excess/0/used").asLong()).isEqualTo(151);
+        assertThat(choose(org, "free").expect(409).at("/params/excess/0/used").asLong())
+                .isEqualTo(151);
 
         String fitting = "{\"in_use\":{\"streams\":150}}";
-        assertThat(api().put(path + "/in-use", fitting).expect(200).hasNonNull("due_in_seconds")).isFalse();
+        assertThat(api().put(path + "/in-use", fitting).expect(200).hasNonNull("due_in_seconds"))
+                .isFalse();
         choose(org, "free").expect(200);
-        assertThat(api().put(path + "/in-use", fitting).expect(200).get("due_in_seconds").asLong()).isPositive();
+        assertThat(api().put(path + "/in-use", fitting)
+                        .expect(200)
+                        .get("due_in_seconds")
+                        .asLong())
+                .isPositive();
         use(org, 3, Map.of("streams", 5_000L, "payload_bytes", 8L << 20));
 
         assertThat(planAt(org, month.end())).isEqualTo("free 1");
@@ -243,7 +253,8 @@ class SubscriptionTest extends InvoicingTest {
     void unmeasuredUseLetsACancellationBeScheduledButNotApplied() {
         Org org = customer("pro", "US");
         use(org, 2, Map.of("streams", 3_000L));
-        api().put("/orgs/" + org.id() + "/subscription/in-use", "{\"in_use\":{}}").expect(200);
+        api().put("/orgs/" + org.id() + "/subscription/in-use", "{\"in_use\":{}}")
+                .expect(200);
 
         choose(org, "free").expect(200);
 

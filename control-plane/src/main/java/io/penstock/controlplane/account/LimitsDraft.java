@@ -12,7 +12,12 @@ import java.util.stream.Stream;
 /** One account's limits while {@link Resizing} changes them. */
 public final class LimitsDraft {
     private static final List<Limit> CORE = List.of(
-            Limit.CONNECTIONS, Limit.LEAF_NODES, Limit.SUBSCRIPTIONS, Limit.PAYLOAD_BYTES, Limit.IMPORTS, Limit.EXPORTS);
+            Limit.CONNECTIONS,
+            Limit.LEAF_NODES,
+            Limit.SUBSCRIPTIONS,
+            Limit.PAYLOAD_BYTES,
+            Limit.IMPORTS,
+            Limit.EXPORTS);
     private static final List<Limit> JETSTREAM =
             List.of(Limit.MEMORY_BYTES, Limit.STORAGE_BYTES, Limit.STREAMS, Limit.CONSUMERS, Limit.MAX_ACK_PENDING);
 
@@ -45,15 +50,23 @@ public final class LimitsDraft {
 
     public LimitsDraft(AccountLimits before, Set<Limit> chosen, AccountUse.Use use, long imports, long exports) {
         this.before = before;
-        this.inUse = AccountShare.inUse(use).plus(new Amounts(Map.of(
-                Limit.CONNECTIONS, use.connections().orElse(0L), Limit.IMPORTS, imports, Limit.EXPORTS, exports)));
+        this.inUse = AccountShare.inUse(use)
+                .plus(new Amounts(Map.of(
+                        Limit.CONNECTIONS,
+                        use.connections().orElse(0L),
+                        Limit.IMPORTS,
+                        imports,
+                        Limit.EXPORTS,
+                        exports)));
         Amounts share = AccountShare.of(before);
         CORE.forEach(limit -> slots.add(new Slot(limit, AccountShare.FLAT, !chosen.contains(limit), inUse, share)));
         if (AccountShare.hasJetStream(before)) {
             AccountShare.byTier(before).forEach((tier, ofTier) -> {
                 boolean flat = AccountShare.FLAT.equals(tier);
-                Amounts used = flat ? inUse : AccountShare.inUse(tier, use.tiers().getOrDefault(tier, AccountUse.Part.NONE));
-                JETSTREAM.forEach(limit -> slots.add(new Slot(limit, tier, flat && !chosen.contains(limit), used, ofTier)));
+                Amounts used =
+                        flat ? inUse : AccountShare.inUse(tier, use.tiers().getOrDefault(tier, AccountUse.Part.NONE));
+                JETSTREAM.forEach(
+                        limit -> slots.add(new Slot(limit, tier, flat && !chosen.contains(limit), used, ofTier)));
             });
         }
     }

@@ -22,7 +22,8 @@ public class NodePayload {
     }
 
     public Amounts cap(Amounts amounts) {
-        return Amounts.of(limit -> Math.min(amounts.get(limit), limit == Limit.PAYLOAD_BYTES ? maxBytes : Amounts.UNLIMITED));
+        return Amounts.of(
+                limit -> Math.min(amounts.get(limit), limit == Limit.PAYLOAD_BYTES ? maxBytes : Amounts.UNLIMITED));
     }
 
     /** Refuses a limit that no client could reach. -1 follows the nodes. */

@@ -28,10 +28,15 @@ public final class Resizing {
             if (gained.get(limit) == 0 || gained.get(limit) == Amounts.UNLIMITED) {
                 continue;
             }
-            List<Slot> following = slots(drafts, limit).stream().filter(slot -> slot.follows).toList();
+            List<Slot> following =
+                    slots(drafts, limit).stream().filter(slot -> slot.follows).toList();
             for (Slot slot : following) {
                 long raised = limit.pooled()
-                        ? rounded(limit, Amounts.sum(slot.amount, Math.min(gained.get(limit), free.get(limit)) / 2 / following.size()))
+                        ? rounded(
+                                limit,
+                                Amounts.sum(
+                                        slot.amount,
+                                        Math.min(gained.get(limit), free.get(limit)) / 2 / following.size()))
                         : Math.min(to.plan().get(limit), to.allowed().get(limit));
                 slot.amount = Math.max(slot.amount, raised);
             }
@@ -45,14 +50,16 @@ public final class Resizing {
             long most = allowed.get(limit);
             if (!limit.pooled()) {
                 // Claims with more imports or exports than their limit cannot be signed.
-                slots.forEach(slot -> slot.amount = Math.min(slot.amount, Math.max(most, Math.max(slot.inUse, least(slot)))));
+                slots.forEach(slot ->
+                        slot.amount = Math.min(slot.amount, Math.max(most, Math.max(slot.inUse, least(slot)))));
             } else if (sum(slots, slot -> slot.amount) > most) {
                 ToLongFunction<Slot> needed = slot -> Math.min(slot.amount, Math.max(slot.inUse, least(slot)));
                 if (sum(slots, needed) <= most) {
                     divide(slots, most, needed, slot -> slot.amount);
                 } else {
                     // Half of the pool is divided evenly, so that an idle account stays usable.
-                    ToLongFunction<Slot> even = slot -> Math.max(least(slot), Math.min(slot.amount, most / 2 / slots.size()));
+                    ToLongFunction<Slot> even =
+                            slot -> Math.max(least(slot), Math.min(slot.amount, most / 2 / slots.size()));
                     divide(slots, most, even, slot -> Math.max(even.applyAsLong(slot), needed.applyAsLong(slot)));
                 }
             }

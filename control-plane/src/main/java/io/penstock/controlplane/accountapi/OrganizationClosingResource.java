@@ -73,7 +73,9 @@ public class OrganizationClosingResource {
     }
 
     /** The organisation's name, as a confirmation. */
-    public record OrganizationClose(@NotNull(message = "the organisation's name is needed") String name) {}
+    public record OrganizationClose(
+            @NotNull(message = "the organisation's name is needed")
+            String name) {}
 
     @POST
     @Requires(Permission.ORGANIZATION_WRITE)
@@ -102,9 +104,12 @@ public class OrganizationClosingResource {
         }
         if (pool.standing(scope.orgId()).byStaff()) {
             throw ProblemException.of(
-                    ErrorCode.ACCOUNT_SUSPENDED, "An organisation that the service's staff suspended cannot be closed. Contact support.");
+                    ErrorCode.ACCOUNT_SUSPENDED,
+                    "An organisation that the service's staff suspended cannot be closed. Contact support.");
         }
-        List<AccountEntity> guarded = all.stream().filter(row -> row.deletedAt == null && row.deletionProtection).toList();
+        List<AccountEntity> guarded = all.stream()
+                .filter(row -> row.deletedAt == null && row.deletionProtection)
+                .toList();
         if (!guarded.isEmpty()) {
             throw ProblemException.of(
                             ErrorCode.DELETION_PROTECTED,

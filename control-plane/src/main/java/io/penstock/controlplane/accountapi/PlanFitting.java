@@ -96,7 +96,10 @@ public class PlanFitting implements DueHandler {
         grow(all, Allowance.of(event.from()), Allowance.of(event.to()));
         all.forEach(one -> store(scope, one, event.to()));
         boolean otherPlan = !event.from().plan().key().equals(event.to().plan().key());
-        if (otherPlan && Allowance.of(event.from()).allowed().exceeds(Allowance.of(event.to()).allowed())) {
+        if (otherPlan
+                && Allowance.of(event.from())
+                        .allowed()
+                        .exceeds(Allowance.of(event.to()).allowed())) {
             due.add(scope, KIND, scope.orgId(), "", clock.instant());
         }
     }
@@ -120,7 +123,10 @@ public class PlanFitting implements DueHandler {
 
     /** Asks the broker what each account uses. Call it outside any transaction. */
     public Map<String, AccountUse.Use> measure(String orgId) {
-        return tenancy.runAs(orgId, scope -> accounts.list("orgId = ?1 and deletedAt is null and observedGeneration > 0", orgId))
+        return tenancy
+                .runAs(
+                        orgId,
+                        scope -> accounts.list("orgId = ?1 and deletedAt is null and observedGeneration > 0", orgId))
                 .stream()
                 .collect(Collectors.toMap(row -> row.id, row -> use.now(row.id)));
     }
@@ -145,7 +151,8 @@ public class PlanFitting implements DueHandler {
             shrink(all, target.allowed());
         }
         return all.stream()
-                .filter(one -> one.row().deletedAt == null && scope.rights().allows(Permission.ACCOUNTS_READ, one.row().projectId))
+                .filter(one -> one.row().deletedAt == null
+                        && scope.rights().allows(Permission.ACCOUNTS_READ, one.row().projectId))
                 .flatMap(PlanFitting::differences)
                 .toList();
     }
@@ -156,7 +163,11 @@ public class PlanFitting implements DueHandler {
         return Stream.of(Limit.values())
                 .filter(limit -> from.get(limit) != to.get(limit))
                 .map(limit -> new AccountLimitChange(
-                        one.row().id, one.row().name, limit.code(), Amounts.toWire(from.get(limit)), Amounts.toWire(to.get(limit))));
+                        one.row().id,
+                        one.row().name,
+                        limit.code(),
+                        Amounts.toWire(from.get(limit)),
+                        Amounts.toWire(to.get(limit))));
     }
 
     private Allowance present(Scope scope) {
@@ -173,11 +184,13 @@ public class PlanFitting implements DueHandler {
         // A deleted account cannot be edited, so with limits above the plan's it could never be restored.
         Amounts usual = AccountShare.of(AccountLimits.initial());
         for (Drafted one : all) {
-            if (one.row().deletedAt != null && AccountShare.of(one.draft().before()).exceeds(allowed)) {
+            if (one.row().deletedAt != null
+                    && AccountShare.of(one.draft().before()).exceeds(allowed)) {
                 Amounts modest = usual.max(shares.share(one.row()));
                 Resizing.shrink(
                         List.of(one.draft()),
-                        Amounts.of(limit -> Math.min(allowed.get(limit), limit.pooled() ? modest.get(limit) : Amounts.UNLIMITED)));
+                        Amounts.of(limit ->
+                                Math.min(allowed.get(limit), limit.pooled() ? modest.get(limit) : Amounts.UNLIMITED)));
             }
         }
     }
@@ -186,13 +199,18 @@ public class PlanFitting implements DueHandler {
     private Amounts heldByDeleted(List<Drafted> all) {
         return all.stream()
                 .map(Drafted::row)
-                .filter(row -> row.deletedAt != null && row.held != null && shares.hold(row).measured())
+                .filter(row -> row.deletedAt != null
+                        && row.held != null
+                        && shares.hold(row).measured())
                 .map(shares::share)
                 .reduce(Amounts.NONE, Amounts::plus);
     }
 
     private static List<LimitsDraft> live(List<Drafted> all) {
-        return all.stream().filter(one -> one.row().deletedAt == null).map(Drafted::draft).toList();
+        return all.stream()
+                .filter(one -> one.row().deletedAt == null)
+                .map(Drafted::draft)
+                .toList();
     }
 
     private List<Drafted> drafts(Scope scope, Map<String, AccountUse.Use> measured) {
@@ -204,7 +222,11 @@ public class PlanFitting implements DueHandler {
     private LimitsDraft draft(AccountEntity row, AccountUse.Use measured) {
         AccountLimits limits = views.limits(row);
         return new LimitsDraft(
-                limits, ChosenLimits.of(row, limits), measured, sharing.imports(row.id).size(), sharing.exports(row.id).size());
+                limits,
+                ChosenLimits.of(row, limits),
+                measured,
+                sharing.imports(row.id).size(),
+                sharing.exports(row.id).size());
     }
 
     private void store(Scope scope, Drafted one, Entitlement cause) {
@@ -227,6 +249,12 @@ public class PlanFitting implements DueHandler {
                 scope,
                 "account.updated",
                 "/v1/accounts/" + row.id,
-                Audit.named(row.name, Map.of("limits", Map.of("from", before, "to", after), "plan", cause.plan().key())));
+                Audit.named(
+                        row.name,
+                        Map.of(
+                                "limits",
+                                Map.of("from", before, "to", after),
+                                "plan",
+                                cause.plan().key())));
     }
 }

@@ -62,7 +62,8 @@ public class AdvisorStates {
     void store(AdvisorStateEntity row, Review review) {
         Map<Boolean, List<Review.Entry>> byIncident = review.entries().stream()
                 .limit(MAX_FINDINGS)
-                .collect(Collectors.partitioningBy(entry -> entry.finding().kind().isIncident()));
+                .collect(Collectors.partitioningBy(
+                        entry -> entry.finding().kind().isIncident()));
         row.findings = json.write(byIncident.get(false));
         row.incidents = json.write(byIncident.get(true));
         row.trends = json.write(review.memory());

@@ -75,7 +75,8 @@ class DeadLetterCounts {
                 .flatMap(stream -> stream.consumers().stream())
                 .flatMap(consumer -> ConsumerMetadata.deadLetterSubject(consumer.info()).stream())
                 .distinct()
-                .filter(subject -> SubjectPatterns.isPattern(subject) && holder(marked, subject).isEmpty())
+                .filter(subject -> SubjectPatterns.isPattern(subject)
+                        && holder(marked, subject).isEmpty())
                 .limit(MAX_PLACES)
                 .flatMap(subject -> holder(sample.streams(), subject).map(one -> new Place(one, subject)).stream());
         return Stream.concat(marked.stream().map(stream -> new Place(stream, ">")), elsewhere)

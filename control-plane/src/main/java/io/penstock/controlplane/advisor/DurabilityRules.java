@@ -105,7 +105,8 @@ final class DurabilityRules {
                         + " with file storage. The stream itself stays in memory, and the copy runs slightly behind it.",
                 List.of(
                         new Fix.Change("stream", "none", copy),
-                        new Fix.Change("max_bytes of the copy", "none", bytes > 0 ? Figures.bytes(bytes) : "unlimited")),
+                        new Fix.Change(
+                                "max_bytes of the copy", "none", bytes > 0 ? Figures.bytes(bytes) : "unlimited")),
                 body);
     }
 

@@ -42,7 +42,10 @@ public enum FindingKind {
 
     /** The previous release fails on reading these kinds, so they are stored apart from the others. */
     public boolean isIncident() {
-        return this == DEAD_LETTERS_WAITING || this == DEAD_LETTERS_REFUSED || this == ORIGIN_STALLED || this == EDGE_SITE_DISCONNECTED;
+        return this == DEAD_LETTERS_WAITING
+                || this == DEAD_LETTERS_REFUSED
+                || this == ORIGIN_STALLED
+                || this == EDGE_SITE_DISCONNECTED;
     }
 
     @JsonValue

@@ -91,7 +91,13 @@ public class FindingResource {
 
     /** A fix as it is shown. {@code confirm} is the name that a request must repeat, or null. */
     public record FindingFix(
-            String id, String label, String effect, List<Fix.Change> changes, String permission, String confirm, Long maxBytes) {}
+            String id,
+            String label,
+            String effect,
+            List<Fix.Change> changes,
+            String permission,
+            String confirm,
+            Long maxBytes) {}
 
     /** Without {@code fix}, the finding's first one. {@code maxBytes} replaces the size that it proposes. */
     public record FixRequest(String fix, String confirm, Long maxBytes) {}

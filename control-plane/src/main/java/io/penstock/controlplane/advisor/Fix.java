@@ -50,7 +50,9 @@ public record Fix(String id, Action action, String label, String effect, List<Ch
 
     /** The byte limit that the fix proposes and a request may replace; null if there is none. */
     Long proposedMaxBytes() {
-        return action == Action.UPDATE_STREAM && body.has("max_bytes") ? body.get("max_bytes").asLong() : null;
+        return action == Action.UPDATE_STREAM && body.has("max_bytes")
+                ? body.get("max_bytes").asLong()
+                : null;
     }
 
     Fix withMaxBytes(long bytes) {

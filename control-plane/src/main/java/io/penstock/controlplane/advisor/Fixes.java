@@ -124,7 +124,8 @@ class Fixes {
                     ErrorCode.VALIDATION_FAILED,
                     "max_bytes",
                     "range",
-                    "more than " + Figures.bytes(least) + (least == stored ? ", which the stream holds now" : ", its present limit"));
+                    "more than " + Figures.bytes(least)
+                            + (least == stored ? ", which the stream holds now" : ", its present limit"));
         }
     }
 

@@ -39,7 +39,8 @@ final class IncidentRules {
     /** Whether an outage may be found soon. It causes no traffic that would wake an idle account. */
     boolean needsWatching() {
         return facts.sites().orElse(List.of()).stream()
-                        .anyMatch(site -> site.connected() || downFor(site).filter(down -> !isOutage(down)).isPresent())
+                        .anyMatch(site -> site.connected()
+                                || downFor(site).filter(down -> !isOutage(down)).isPresent())
                 || facts.sample().streams().stream()
                         .flatMap(IncidentRules::origins)
                         .anyMatch(origin -> is(origin, "stalled") && !isOutage(behind(origin)));
@@ -51,7 +52,9 @@ final class IncidentRules {
         facts.sample().streams().stream()
                 .flatMap(stream -> stream.consumers().stream())
                 .forEach(consumer -> ConsumerMetadata.deadLetterSubject(consumer.info())
-                        .ifPresent(subject -> bySubject.computeIfAbsent(subject, _ -> new ArrayList<>()).add(consumer)));
+                        .ifPresent(subject -> bySubject
+                                .computeIfAbsent(subject, _ -> new ArrayList<>())
+                                .add(consumer)));
         boolean allListed = facts.sample().complete();
         Map<Target, Long> stored = new HashMap<>();
         for (DeadLetterCounts.Pile pile : facts.deadLetters().piles()) {
@@ -83,14 +86,15 @@ final class IncidentRules {
         long waiting = letters.path("waiting").asLong();
         String error = letters.path("error").asText("");
         if (waiting > 0 && !error.isEmpty()) {
-            verdicts.found(incident(
-                    FindingKind.DEAD_LETTERS_REFUSED,
-                    Severity.CRITICAL,
-                    target(consumer),
-                    "Dead letters cannot be stored",
-                    "The consumer holds " + Figures.count(waiting, "failed message") + ": " + error,
-                    List.of(Evidence.count("Not stored", waiting)),
-                    "Give the dead-letter subject a stream with room. Until then the limits of their own stream can remove them."));
+            verdicts.found(
+                    incident(
+                            FindingKind.DEAD_LETTERS_REFUSED,
+                            Severity.CRITICAL,
+                            target(consumer),
+                            "Dead letters cannot be stored",
+                            "The consumer holds " + Figures.count(waiting, "failed message") + ": " + error,
+                            List.of(Evidence.count("Not stored", waiting)),
+                            "Give the dead-letter subject a stream with room. Until then the limits of their own stream can remove them."));
         } else if (waiting > 0 || !consumer.status().isObject()) {
             verdicts.undecided(FindingKind.DEAD_LETTERS_REFUSED, target(consumer), "");
         }
@@ -110,18 +114,21 @@ final class IncidentRules {
             return;
         }
         JsonNode worst = Collections.max(stalled, Comparator.comparing(IncidentRules::behind));
-        verdicts.found(incident(
-                FindingKind.ORIGIN_STALLED,
-                Severity.WARNING,
-                target,
-                stream.status().path("mirror").isObject() ? "The mirror is stalled" : "A source is stalled",
-                "Nothing is being copied from %s (%s). The copy was last complete %s ago."
-                        .formatted(
-                                worst.path("name").asText(),
-                                worst.path("stall_reason").asText().replace('_', ' '),
-                                Figures.span(behind(worst))),
-                List.of(Evidence.span("Behind for", behind(worst)), Evidence.count("Stalled origins", stalled.size())),
-                "The stream's page shows the cause for each origin. What an origin's limits remove meanwhile is never copied."));
+        verdicts.found(
+                incident(
+                        FindingKind.ORIGIN_STALLED,
+                        Severity.WARNING,
+                        target,
+                        stream.status().path("mirror").isObject() ? "The mirror is stalled" : "A source is stalled",
+                        "Nothing is being copied from %s (%s). The copy was last complete %s ago."
+                                .formatted(
+                                        worst.path("name").asText(),
+                                        worst.path("stall_reason").asText().replace('_', ' '),
+                                        Figures.span(behind(worst))),
+                        List.of(
+                                Evidence.span("Behind for", behind(worst)),
+                                Evidence.count("Stalled origins", stalled.size())),
+                        "The stream's page shows the cause for each origin. What an origin's limits remove meanwhile is never copied."));
     }
 
     private void site(EdgeSiteStates.State site, Verdicts verdicts) {
@@ -132,15 +139,17 @@ final class IncidentRules {
         }
         downFor(site)
                 .filter(this::isOutage)
-                .ifPresent(down -> verdicts.found(incident(
-                        FindingKind.EDGE_SITE_DISCONNECTED,
-                        Severity.WARNING,
-                        target,
-                        "An edge site is disconnected",
-                        "It has had no link for %s. The last link ended with: %s."
-                                .formatted(Figures.span(down), site.lastDisconnectReason()),
-                        List.of(Evidence.span("Disconnected for", down)),
-                        "Check the site's server, network and credential. Its streams keep messages only up to their limits.")));
+                .ifPresent(
+                        down -> verdicts.found(
+                                incident(
+                                        FindingKind.EDGE_SITE_DISCONNECTED,
+                                        Severity.WARNING,
+                                        target,
+                                        "An edge site is disconnected",
+                                        "It has had no link for %s. The last link ended with: %s."
+                                                .formatted(Figures.span(down), site.lastDisconnectReason()),
+                                        List.of(Evidence.span("Disconnected for", down)),
+                                        "Check the site's server, network and credential. Its streams keep messages only up to their limits.")));
     }
 
     /** Empty for a site that is connected or never was. */
@@ -157,7 +166,9 @@ final class IncidentRules {
     private static Stream<JsonNode> origins(StreamSample stream) {
         return stream.info().at("/config/sealed").asBoolean()
                 ? Stream.empty()
-                : Stream.concat(Stream.of(stream.status().path("mirror")), stream.status().path("sources").valueStream());
+                : Stream.concat(
+                        Stream.of(stream.status().path("mirror")),
+                        stream.status().path("sources").valueStream());
     }
 
     private static boolean is(JsonNode origin, String state) {

@@ -18,7 +18,8 @@ import java.util.TreeMap;
 public record Review(List<Entry> entries, Memory memory) {
     static final Review NONE = new Review(List.of(), new Memory(false, Map.of(), Map.of()));
 
-    static final Comparator<Entry> WORST_FIRST = Comparator.comparing((Entry entry) -> entry.finding().severity())
+    static final Comparator<Entry> WORST_FIRST = Comparator.comparing(
+                    (Entry entry) -> entry.finding().severity())
             .thenComparing(entry -> entry.finding().key());
 
     /** Three for each consumer and two for each stream of the largest sample. */
@@ -44,7 +45,11 @@ public record Review(List<Entry> entries, Memory memory) {
         for (StreamSample stream : facts.sample().streams()) {
             complete &= stream.hasState() && stream.consumersComplete();
             if (stream.hasState()) {
-                new StreamRules(thresholds, stream, facts.deadLetters().holders().contains(stream.name())).check(trends, verdicts);
+                new StreamRules(
+                                thresholds,
+                                stream,
+                                facts.deadLetters().holders().contains(stream.name()))
+                        .check(trends, verdicts);
                 durability.check(stream, verdicts);
                 stream.consumers().stream()
                         .filter(ConsumerRules::isDurable)

@@ -16,7 +16,13 @@ record Thresholds(
         Duration outageAfter) {
 
     static final Thresholds DEFAULTS = new Thresholds(
-            Duration.ofMinutes(15), 100, 3, Duration.ofDays(1), Duration.ofDays(30), Duration.ofDays(14), Duration.ofMinutes(2));
+            Duration.ofMinutes(15),
+            100,
+            3,
+            Duration.ofDays(1),
+            Duration.ofDays(30),
+            Duration.ofDays(14),
+            Duration.ofMinutes(2));
 
     private static final Duration SHORTEST = Duration.ofSeconds(1);
     private static final Duration LONGEST = Duration.ofDays(365);

@@ -154,7 +154,8 @@ class Alerting {
         if (!untold.isEmpty()) {
             channels.lock(account.orgId);
             List<String> told = outbox.firing(account, alert, untold, first);
-            alert.notified = Stream.concat(alert.notified.stream(), told.stream()).toList();
+            alert.notified =
+                    Stream.concat(alert.notified.stream(), told.stream()).toList();
         }
     }
 

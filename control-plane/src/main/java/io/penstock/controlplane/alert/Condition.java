@@ -68,7 +68,8 @@ record Condition(
 
     /** A condition with kinds that the previous release cannot read is nested in one without them. */
     String stored(StoredJson json) {
-        List<FindingKind> older = findings.stream().filter(kind -> !kind.isIncident()).toList();
+        List<FindingKind> older =
+                findings.stream().filter(kind -> !kind.isIncident()).toList();
         if (older.equals(findings)) {
             return json.write(this);
         }

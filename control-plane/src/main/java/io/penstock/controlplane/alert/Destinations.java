@@ -96,7 +96,8 @@ class Destinations {
 
     private static String email(String address) {
         RuleForms.refuseIf(
-                address.length() > MAX_EMAIL_CHARACTERS || !EMAIL.matcher(address).matches(),
+                address.length() > MAX_EMAIL_CHARACTERS
+                        || !EMAIL.matcher(address).matches(),
                 "email",
                 "one e-mail address, such as oncall@example.com");
         return address;

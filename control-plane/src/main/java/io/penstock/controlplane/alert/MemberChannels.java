@@ -18,8 +18,11 @@ public class MemberChannels {
     /** Moves such channels to the new address, in the caller's transaction. */
     public void follow(Scope scope, String former, String present) {
         rows.lock(scope.orgId());
-        List<ChannelEntity> own = rows.list("orgId = ?1 and type = ?2 and confirmed = false and lower(target) = lower(?3)",
-                scope.orgId(), ChannelEntity.Type.EMAIL, former);
+        List<ChannelEntity> own = rows.list(
+                "orgId = ?1 and type = ?2 and confirmed = false and lower(target) = lower(?3)",
+                scope.orgId(),
+                ChannelEntity.Type.EMAIL,
+                former);
         own.forEach(row -> channels.update(scope, row, null, new Destinations.Destination(present, null), null));
     }
 }

@@ -47,16 +47,21 @@ class RuleWarnings {
             return Optional.empty();
         }
         if (!rule.findings().isEmpty() && rule.findings().stream().noneMatch(kind -> canMatch(rule, kind))) {
-            return cannotFire("none of its kinds of finding is about a " + (rule.consumer() == null ? "stream." : "consumer."));
+            return cannotFire(
+                    "none of its kinds of finding is about a " + (rule.consumer() == null ? "stream." : "consumer."));
         }
         List<StreamSample> all = index.sample().streams();
-        List<StreamSample> streams =
-                rule.stream() == null ? all : index.stream(rule.stream()).stream().toList();
+        List<StreamSample> streams = rule.stream() == null
+                ? all
+                : index.stream(rule.stream()).stream().toList();
         if (!index.sample().streamsComplete() && (rule.stream() == null || streams.isEmpty())) {
             return Optional.empty();
         }
         if (rule.stream() != null && streams.isEmpty()) {
-            return missing("stream", rule.stream(), all.stream().map(StreamSample::name).toList());
+            return missing(
+                    "stream",
+                    rule.stream(),
+                    all.stream().map(StreamSample::name).toList());
         }
         if (!streams.stream().allMatch(one -> dependsOnConsumers(rule) ? one.consumersComplete() : one.hasState())) {
             return Optional.empty();
@@ -84,18 +89,22 @@ class RuleWarnings {
         if (rule.threshold() == null) {
             return highest > 0
                     ? Optional.empty()
-                    : cannotFire("a percentage needs a limit, and no " + Codes.of(rule.metric().level())
+                    : cannotFire("a percentage needs a limit, and no "
+                            + Codes.of(rule.metric().level())
                             + " that it covers has one. Set that limit, or compare with a value.");
         }
         return !rule.below() && Collections.min(limits) > 0 && rule.threshold() >= highest
-                ? cannotFire("its threshold is not below the limit of " + rule.metric().text(highest) + ".")
+                ? cannotFire("its threshold is not below the limit of "
+                        + rule.metric().text(highest) + ".")
                 : Optional.empty();
     }
 
     private static boolean dependsOnStreams(Condition rule) {
         return rule.stream() != null
                 || rule.consumer() != null
-                || (rule.metric() != null && rule.metric().hasLimit() && rule.metric().level() != Metric.Level.ACCOUNT);
+                || (rule.metric() != null
+                        && rule.metric().hasLimit()
+                        && rule.metric().level() != Metric.Level.ACCOUNT);
     }
 
     private static boolean dependsOnConsumers(Condition rule) {
@@ -110,7 +119,8 @@ class RuleWarnings {
     /** Suggests a name in another case, or the stream of a bucket. */
     private static Optional<String> missing(String what, String name, List<String> existing) {
         String hint = existing.stream()
-                .filter(one -> one.equalsIgnoreCase(name) || Target.ofStream(one).name().equalsIgnoreCase(name))
+                .filter(one -> one.equalsIgnoreCase(name)
+                        || Target.ofStream(one).name().equalsIgnoreCase(name))
                 .findFirst()
                 .map(one -> " Did you mean " + one + "?")
                 .orElse("");

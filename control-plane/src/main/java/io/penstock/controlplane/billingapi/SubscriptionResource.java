@@ -68,7 +68,9 @@ public class SubscriptionResource {
     public Response put(@PathParam("org") String org, byte[] body) {
         SubscriptionPut form = bodies.read(body, SubscriptionPut.class);
         String path = TenantBilling.path(org, "subscription");
-        prepare(org, Permission.BILLING_WRITE, form.plan()).filter(UseReports.Outlook::lowers).ifPresent(known -> reports.reportLater(org));
+        prepare(org, Permission.BILLING_WRITE, form.plan())
+                .filter(UseReports.Outlook::lowers)
+                .ifPresent(known -> reports.reportLater(org));
         return billing.change(org, new Change("PUT", path, "subscription.changed", form, Map.of("plan", form.plan())));
     }
 
@@ -78,9 +80,10 @@ public class SubscriptionResource {
     public Response preview(@PathParam("org") String org, @Context UriInfo uri) {
         Map<String, String> query = new Query(uri).id("plan").required("plan").values();
         Optional<UseReports.Outlook> outlook = prepare(org, Permission.BILLING_READ, query.get("plan"));
-        ObjectNode preview = (ObjectNode) forwarding.readJson(TenantBilling.path(org, "subscription", "preview"), query);
-        List<PlanFitting.AccountLimitChange> changes = outlook
-                .filter(known -> !"none".equals(preview.path("kind").asText()))
+        ObjectNode preview =
+                (ObjectNode) forwarding.readJson(TenantBilling.path(org, "subscription", "preview"), query);
+        List<PlanFitting.AccountLimitChange> changes = outlook.filter(
+                        known -> !"none".equals(preview.path("kind").asText()))
                 .map(known -> tenancy.onOrganization(
                         request.principal(), org, scope -> fitting.preview(scope, known.target(), known.measured())))
                 .orElse(List.of());

@@ -37,7 +37,13 @@ public class UseReports implements DueHandler {
     private static final long LEAD_SECONDS = Duration.ofMinutes(10).toSeconds();
     private static final long MAX_WAIT_SECONDS = Duration.ofDays(1).toSeconds();
     private static final List<Limit> MEASURED = List.of(
-            Limit.CONNECTIONS, Limit.STORAGE_BYTES, Limit.MEMORY_BYTES, Limit.STREAMS, Limit.CONSUMERS, Limit.IMPORTS, Limit.EXPORTS);
+            Limit.CONNECTIONS,
+            Limit.STORAGE_BYTES,
+            Limit.MEMORY_BYTES,
+            Limit.STREAMS,
+            Limit.CONSUMERS,
+            Limit.IMPORTS,
+            Limit.EXPORTS);
 
     private final Billing billing;
     private final PlanFitting fitting;

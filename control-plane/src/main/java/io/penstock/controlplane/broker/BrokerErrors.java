@@ -43,17 +43,25 @@ final class BrokerErrors {
                 said.contains("no message found") || said.contains("stream store EOF")
                         ? ProblemException.notFound()
                         : of(ErrorCode.BROKER_REJECTED, "The broker refused: " + said + ".");
-            case 10002, 10023 -> said.contains("is in force")
-                    ? of(ErrorCode.BROKER_REJECTED, "The organisation is restricted: " + said + ". Its Limits page says how to lift that.")
-                    : noRoom(said, "Delete messages or streams that you do not need.");
+            case 10002, 10023 ->
+                said.contains("is in force")
+                        ? of(
+                                ErrorCode.BROKER_REJECTED,
+                                "The organisation is restricted: " + said + ". Its Limits page says how to lift that.")
+                        : noRoom(said, "Delete messages or streams that you do not need.");
             case 10047 -> overLimit("storage_bytes", said, "Every replica counts. Lower max_bytes");
             case 10028 -> overLimit("memory_bytes", said, "Every replica counts. Lower max_bytes");
             case 10027 -> overLimit("streams", said, "Delete a stream or bucket");
             case 10026 -> overLimit("consumers", said, "Delete a consumer, check the stream's max_consumers");
-            case 10121 -> overLimit("max_ack_pending", said, "Lower max_ack_pending, check the stream's consumer_limits");
-            case 10122 -> noRoom(said, "Lower max_bytes, or raise the account's storage_max_stream_bytes or memory_max_stream_bytes.");
+            case 10121 ->
+                overLimit("max_ack_pending", said, "Lower max_ack_pending, check the stream's consumer_limits");
+            case 10122 ->
+                noRoom(
+                        said,
+                        "Lower max_bytes, or raise the account's storage_max_stream_bytes or memory_max_stream_bytes.");
             case 10113 -> noRoom(said, "Set max_bytes, or turn the account's max_bytes_required off.");
-            case 10120 -> noRoom(said, "Choose a number of replicas for which the account has a tier, or add that tier.");
+            case 10120 ->
+                noRoom(said, "Choose a number of replicas for which the account has a tier, or add that tier.");
             case 10039 -> of(ErrorCode.UNAVAILABLE, "JetStream is off for this account.");
             case 10008, 10076 -> of(ErrorCode.UNAVAILABLE, "The broker is not ready. Try again in a moment.");
             case 10118 -> of(ErrorCode.UNAVAILABLE, "The stream is offline. Try again when one of its nodes is back.");
@@ -67,7 +75,8 @@ final class BrokerErrors {
     }
 
     private static ProblemException overLimit(String limit, String said, String remedy) {
-        return noRoom(said, remedy + ", or raise the account's limit " + limit + ".").param("limit", limit);
+        return noRoom(said, remedy + ", or raise the account's limit " + limit + ".")
+                .param("limit", limit);
     }
 
     /** The broker may follow nats-server's text with ": figures; remedy". Then it needs no general remedy. */

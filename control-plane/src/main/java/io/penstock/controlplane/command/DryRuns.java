@@ -1,14 +1,14 @@
 package io.penstock.controlplane.command;
 
-import io.penstock.claims.KeyType;
-import io.penstock.claims.NKeys;
-import io.penstock.controlplane.problem.ErrorCode;
-import io.penstock.controlplane.problem.ProblemException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.claims.KeyType;
+import io.penstock.claims.NKeys;
 import io.penstock.controlplane.broker.Views;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.RequestInfo;

@@ -1,9 +1,9 @@
 package io.penstock.controlplane.counter;
 
-import io.penstock.controlplane.stream.PublishChecks;
 import io.penstock.controlplane.broker.StreamSubjects;
 import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.stream.PublishChecks;
 import io.penstock.controlplane.stream.Publishing;
 import io.penstock.controlplane.stream.StreamAccess;
 import io.penstock.controlplane.tenancy.Permission;

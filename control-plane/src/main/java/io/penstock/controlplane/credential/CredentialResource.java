@@ -1,8 +1,8 @@
 package io.penstock.controlplane.credential;
 
-import io.penstock.claims.KeyType;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.claims.KeyType;
 import io.penstock.controlplane.account.AccountRepository;
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.audit.Audit;

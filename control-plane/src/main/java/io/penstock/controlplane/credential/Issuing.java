@@ -1,10 +1,10 @@
 package io.penstock.controlplane.credential;
 
-import io.penstock.controlplane.command.DryRuns;
 import io.penstock.claims.KeyType;
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.accountservice.AccountService.Issued;
 import io.penstock.controlplane.audit.Audit;
+import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.group.GroupEntity;
 import io.penstock.controlplane.group.GroupRepository;
 import io.penstock.controlplane.problem.ErrorCode;

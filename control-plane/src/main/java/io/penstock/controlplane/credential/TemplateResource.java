@@ -30,7 +30,12 @@ public class TemplateResource {
     private final Bodies bodies;
 
     TemplateResource(
-            RequestInfo request, Tenancy tenancy, AccountRepository accounts, TemplateCheck check, GroupScopes scopes, Bodies bodies) {
+            RequestInfo request,
+            Tenancy tenancy,
+            AccountRepository accounts,
+            TemplateCheck check,
+            GroupScopes scopes,
+            Bodies bodies) {
         this.request = request;
         this.tenancy = tenancy;
         this.accounts = accounts;

@@ -21,6 +21,7 @@ record DeadLetterDefaults(String stream, String prefix, String region) {
         if (region.equals(home) && !plainIsElsewhere.getAsBoolean()) {
             return new DeadLetterDefaults(PLAIN.stream, PLAIN.prefix, region);
         }
-        return new DeadLetterDefaults(PLAIN.stream + "_" + region.toUpperCase(Locale.ROOT), "dead-" + region + ".", region);
+        return new DeadLetterDefaults(
+                PLAIN.stream + "_" + region.toUpperCase(Locale.ROOT), "dead-" + region + ".", region);
     }
 }

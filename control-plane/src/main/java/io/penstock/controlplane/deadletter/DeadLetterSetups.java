@@ -1,16 +1,16 @@
 package io.penstock.controlplane.deadletter;
 
-import io.penstock.controlplane.account.AccountAccess;
-import io.penstock.controlplane.region.Regions;
-import io.penstock.controlplane.broker.StreamPlace;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.account.AccountAccess;
 import io.penstock.controlplane.broker.ConsumerMetadata;
 import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.broker.StreamPlace;
 import io.penstock.controlplane.consumer.Consumers;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.region.Regions;
 import io.penstock.controlplane.stream.Publishing;
 import io.penstock.controlplane.stream.StreamAccess;
 import io.penstock.controlplane.stream.StreamKind;
@@ -40,7 +40,9 @@ class DeadLetterSetups {
             Consumers consumers,
             StreamAccess access,
             StreamSetup streams,
-            JetStream jetStream, AccountAccess accounts, Regions regions) {
+            JetStream jetStream,
+            AccountAccess accounts,
+            Regions regions) {
         this.places = places;
         this.consumers = consumers;
         this.access = access;
@@ -80,7 +82,10 @@ class DeadLetterSetups {
         if (!regions.several()) {
             return DeadLetterDefaults.PLAIN;
         }
-        String home = accounts.require(account, Permission.CONSUMERS_WRITE, (_, row) -> regions.home(row.homeRegion).name());
+        String home = accounts.require(
+                account,
+                Permission.CONSUMERS_WRITE,
+                (_, row) -> regions.home(row.homeRegion).name());
         return DeadLetterDefaults.of(
                 regionOf(account, origin).orElse(home), home, () -> plainIsElsewhere(account, home));
     }
@@ -88,7 +93,9 @@ class DeadLetterSetups {
     /** A stream that cannot be reached may be in a former home that is lost. The region's own names are safe then. */
     private boolean plainIsElsewhere(String account, String home) {
         try {
-            return !regionOf(account, DeadLetterDefaults.PLAIN.stream()).orElse(home).equals(home);
+            return !regionOf(account, DeadLetterDefaults.PLAIN.stream())
+                    .orElse(home)
+                    .equals(home);
         } catch (ProblemException refused) {
             if (refused.code() == ErrorCode.UNAVAILABLE) {
                 return true;
@@ -118,8 +125,8 @@ class DeadLetterSetups {
         String holder = places.holder(account, subject, Permission.CONSUMERS_WRITE)
                 .map(StreamAccess.Found::name)
                 .orElse(null);
-        String name =
-                Objects.requireNonNullElse(form.deadLetterStream(), Objects.requireNonNullElse(holder, defaults.stream()));
+        String name = Objects.requireNonNullElse(
+                form.deadLetterStream(), Objects.requireNonNullElse(holder, defaults.stream()));
         if (!Names.isBrokerName(name)) {
             throw invalid(Names.BROKER_RULE);
         }
@@ -153,7 +160,8 @@ class DeadLetterSetups {
     }
 
     /** A stream that drops nothing: when it is full, dead letters wait at their consumer. */
-    private ObjectNode config(String account, String origin, DeadLetterDefaults defaults, String name, String subject, Long maxBytes) {
+    private ObjectNode config(
+            String account, String origin, DeadLetterDefaults defaults, String name, String subject, Long maxBytes) {
         String all = defaults.prefix() + ">";
         boolean takesAll = name.equals(defaults.stream())
                 && subject.startsWith(defaults.prefix())

@@ -1,7 +1,5 @@
 package io.penstock.controlplane.deadletter;
 
-import io.penstock.controlplane.problem.ErrorCode;
-import io.penstock.controlplane.problem.ProblemException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -13,6 +11,8 @@ import io.penstock.controlplane.broker.Statuses;
 import io.penstock.controlplane.command.DryRun;
 import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.consumer.Consumers;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.stream.Publishing;
 import io.penstock.controlplane.tenancy.Permission;
 import jakarta.enterprise.context.ApplicationScoped;

@@ -29,7 +29,13 @@ public class EdgeSiteStates {
      * @param lastDisconnectReason null when no link has ended
      */
     public record State(
-            String id, String name, boolean connected, boolean known, Instant lastDisconnectedAt, List<Instant> reconnects, String lastDisconnectReason) {}
+            String id,
+            String name,
+            boolean connected,
+            boolean known,
+            Instant lastDisconnectedAt,
+            List<Instant> reconnects,
+            String lastDisconnectReason) {}
 
     /** Runs in its caller's transaction. */
     public boolean any(String accountId) {

@@ -18,17 +18,26 @@ class EmailChangeMails {
     }
 
     void code(String to, String code) {
-        send(to, "Confirm your new Penstock address",
-                "Enter this code on your profile page within " + EmailCodes.LIFE.toMinutes() + " minutes: " + code, IGNORE);
+        send(
+                to,
+                "Confirm your new Penstock address",
+                "Enter this code on your profile page within " + EmailCodes.LIFE.toMinutes() + " minutes: " + code,
+                IGNORE);
     }
 
     void taken(String to) {
-        send(to, "This address has a Penstock login already",
-                "Somebody asked to move another login to this address. An address can have only one, so nothing changes.", IGNORE);
+        send(
+                to,
+                "This address has a Penstock login already",
+                "Somebody asked to move another login to this address. An address can have only one, so nothing changes.",
+                IGNORE);
     }
 
     void changed(String former, String present) {
-        send(former, "Your Penstock address was changed", "Your login now has the address " + present + ".",
+        send(
+                former,
+                "Your Penstock address was changed",
+                "Your login now has the address " + present + ".",
                 "If it was not you, somebody knows your password. Contact support and your organisation's owners now.");
     }
 

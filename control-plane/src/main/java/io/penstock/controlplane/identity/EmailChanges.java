@@ -31,7 +31,18 @@ class EmailChanges {
     private final EntityManager database;
     private final Audit audit;
 
-    EmailChanges(UserDirectory directory, Users users, EmailCodes codes, EmailChangeMails mails, PasswordResets resets, OwnerMoves owners, MemberChannels channels, Organizations organizations, Tenancy tenancy, EntityManager database, Audit audit) {
+    EmailChanges(
+            UserDirectory directory,
+            Users users,
+            EmailCodes codes,
+            EmailChangeMails mails,
+            PasswordResets resets,
+            OwnerMoves owners,
+            MemberChannels channels,
+            Organizations organizations,
+            Tenancy tenancy,
+            EntityManager database,
+            Audit audit) {
         this.directory = directory;
         this.users = users;
         this.codes = codes;
@@ -47,7 +58,8 @@ class EmailChanges {
 
     void request(Principal who, String email) {
         if (email.equalsIgnoreCase(who.email())) {
-            throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "email", "other", "this is your address already");
+            throw ProblemException.invalidField(
+                    ErrorCode.VALIDATION_FAILED, "email", "other", "this is your address already");
         }
         boolean taken = otherHolder(who, email).filter(this::isInUse).isPresent();
         String code = codes.issue(who, email);
@@ -88,7 +100,11 @@ class EmailChanges {
     private void tell(String org, Principal who, String from, String to) {
         tenancy.runAs(org, who, scope -> {
             channels.follow(scope, from, to);
-            audit.success(scope, "member.email_changed", "/v1/orgs/" + org + "/members/" + who.userId(), Map.of("from", from, "to", to));
+            audit.success(
+                    scope,
+                    "member.email_changed",
+                    "/v1/orgs/" + org + "/members/" + who.userId(),
+                    Map.of("from", from, "to", to));
             owners.tellBilling(scope);
             return null;
         });

@@ -53,9 +53,12 @@ class EmailCodes {
                     .setParameter(5, now)
                     .getSingleResult();
             if ((Integer) row[0] > MAX_CODES_PER_DAY) {
-                long seconds = Math.max(1, Duration.between(now, (Instant) row[1]).toSeconds());
-                throw ProblemException.of(ErrorCode.RATE_LIMITED,
-                                "You get " + MAX_CODES_PER_DAY + " codes a day. Try again in " + Math.ceilDiv(seconds, 3600) + " h.")
+                long seconds =
+                        Math.max(1, Duration.between(now, (Instant) row[1]).toSeconds());
+                throw ProblemException.of(
+                                ErrorCode.RATE_LIMITED,
+                                "You get " + MAX_CODES_PER_DAY + " codes a day. Try again in "
+                                        + Math.ceilDiv(seconds, 3600) + " h.")
                         .header("Retry-After", Long.toString(seconds));
             }
             return code;
@@ -64,26 +67,34 @@ class EmailCodes {
 
     /** Counts a try, and fails unless this code was mailed to this address. */
     void require(Principal who, String email, String typed) {
-        List<?> live = tenancy.asUser(who, () -> database.createNativeQuery(
-                        "update email_change set tries = tries + 1"
-                                + " where user_id = ?1 and tries < ?2 and expires_at > ?3 returning code_mac", byte[].class)
-                .setParameter(1, who.userId())
-                .setParameter(2, MAX_TRIES)
-                .setParameter(3, clock.instant())
-                .getResultList());
+        List<?> live = tenancy.asUser(
+                who,
+                () -> database.createNativeQuery(
+                                "update email_change set tries = tries + 1"
+                                        + " where user_id = ?1 and tries < ?2 and expires_at > ?3 returning code_mac",
+                                byte[].class)
+                        .setParameter(1, who.userId())
+                        .setParameter(2, MAX_TRIES)
+                        .setParameter(3, clock.instant())
+                        .getResultList());
         if (live.isEmpty()) {
-            throw ProblemException.of(ErrorCode.STATE_CONFLICT, "The code was used, is too old or was tried too often. Ask for a new one.");
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT,
+                    "The code was used, is too old or was tried too often. Ask for a new one.");
         }
         if (!secrets.verifies(LABEL, signed(who, email, typed.replaceAll("[\\s\\h-]", "")), (byte[]) live.getFirst())) {
-            throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "code", "match", "this is not the code of the newest mail");
+            throw ProblemException.invalidField(
+                    ErrorCode.VALIDATION_FAILED, "code", "match", "this is not the code of the newest mail");
         }
     }
 
     void spend(Principal who) {
-        tenancy.asUser(who, () -> database.createNativeQuery("update email_change set tries = ?2 where user_id = ?1")
-                .setParameter(1, who.userId())
-                .setParameter(2, MAX_TRIES)
-                .executeUpdate());
+        tenancy.asUser(
+                who,
+                () -> database.createNativeQuery("update email_change set tries = ?2 where user_id = ?1")
+                        .setParameter(1, who.userId())
+                        .setParameter(2, MAX_TRIES)
+                        .executeUpdate());
     }
 
     private static String signed(Principal who, String email, String code) {

@@ -87,7 +87,8 @@ public class Identities {
         String name = (String) claims.apply("name");
         String sid = Objects.toString(claims.apply("sid"), "");
         String provider = (String) claims.apply(PROVIDER);
-        Principal who = users.principal(sub, email, name == null || name.isBlank() ? email : name, time(claims.apply("iat")));
+        Principal who =
+                users.principal(sub, email, name == null || name.isBlank() ? email : name, time(claims.apply("iat")));
         SignIn signIn = new SignIn(
                 // Providers that the operator added to the realm are trusted like the password.
                 provider != null && SignIn.isTenantProvider(provider) ? provider : null,

@@ -96,7 +96,8 @@ public class KeycloakDirectory implements UserDirectory {
         String username = users().get(id).toRepresentation().getUsername();
         Map<String, String> form = Map.of("grant_type", "password", "username", username, "password", password);
         try {
-            JsonNode answer = json.readTree(provider.post("token", form, PASSWORD_TIMEOUT).body());
+            JsonNode answer =
+                    json.readTree(provider.post("token", form, PASSWORD_TIMEOUT).body());
             if (answer.has("access_token")) {
                 logout.end(answer.path("refresh_token").asText());
                 return true;
@@ -104,7 +105,9 @@ public class KeycloakDirectory implements UserDirectory {
             if ("invalid_grant".equals(answer.path("error").asText())) {
                 return false;
             }
-            LOG.warnf("a password was not checked (%s); the console's client needs direct access grants", answer.path("error"));
+            LOG.warnf(
+                    "a password was not checked (%s); the console's client needs direct access grants",
+                    answer.path("error"));
         } catch (IOException away) {
             LOG.warnf("a password was not checked: %s", away.toString());
         }

@@ -84,10 +84,12 @@ public class PasswordResets {
     /** Ends the link that was mailed to this address, if there is one. */
     void revoke(String email) {
         String mac = addressMac(email.toLowerCase(Locale.ROOT));
-        tenancy.holding(mac, () -> database.createNativeQuery("update password_reset set used_at = ?2 where address_mac = ?1")
-                .setParameter(1, mac)
-                .setParameter(2, clock.instant())
-                .executeUpdate());
+        tenancy.holding(
+                mac,
+                () -> database.createNativeQuery("update password_reset set used_at = ?2 where address_mac = ?1")
+                        .setParameter(1, mac)
+                        .setParameter(2, clock.instant())
+                        .executeUpdate());
     }
 
     private String addressMac(String email) {

@@ -15,7 +15,12 @@ class Passwords {
     private final MemberAudit audit;
     private final Background background;
 
-    Passwords(UserDirectory directory, PasswordResets resets, PasswordMails mails, MemberAudit audit, Background background) {
+    Passwords(
+            UserDirectory directory,
+            PasswordResets resets,
+            PasswordMails mails,
+            MemberAudit audit,
+            Background background) {
         this.directory = directory;
         this.resets = resets;
         this.mails = mails;
@@ -25,7 +30,10 @@ class Passwords {
 
     void require(Principal who, String current) {
         if (!directory.isPassword(who.sub(), current)) {
-            throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "current_password", "match",
+            throw ProblemException.invalidField(
+                    ErrorCode.VALIDATION_FAILED,
+                    "current_password",
+                    "match",
                     "this is not your password, or it is locked for some minutes after wrong tries");
         }
     }

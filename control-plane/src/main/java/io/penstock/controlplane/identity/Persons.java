@@ -155,9 +155,8 @@ public class Persons {
         List<?> gone = tenancy.asSubject(
                 sub,
                 "",
-                () -> database.createNativeQuery(
-                                "update app_user set deleted_at = null, profile_changed_at = null"
-                                        + " where sub = ?1 and deleted_at is not null returning id")
+                () -> database.createNativeQuery("update app_user set deleted_at = null, profile_changed_at = null"
+                                + " where sub = ?1 and deleted_at is not null returning id")
                         .setParameter(1, sub)
                         .getResultList());
         for (Object id : gone) {

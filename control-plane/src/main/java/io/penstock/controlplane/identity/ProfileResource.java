@@ -32,7 +32,14 @@ public class ProfileResource {
     private final Sessions sessions;
     private final Bodies bodies;
 
-    ProfileResource(RequestInfo request, UserDirectory directory, Users users, Passwords passwords, EmailChanges emails, Sessions sessions, Bodies bodies) {
+    ProfileResource(
+            RequestInfo request,
+            UserDirectory directory,
+            Users users,
+            Passwords passwords,
+            EmailChanges emails,
+            Sessions sessions,
+            Bodies bodies) {
         this.request = request;
         this.directory = directory;
         this.users = users;
@@ -49,7 +56,9 @@ public class ProfileResource {
             @Pattern(regexp = "[^\\p{Cc}\\p{Cs}\\u202a-\\u202e\\u2066-\\u2069]*", message = "no control characters")
             String name) {
         public NameChange {
-            name = name == null ? null : name.replaceAll("[\\h\\v\\ufeff\\u200b]+", " ").strip();
+            name = name == null
+                    ? null
+                    : name.replaceAll("[\\h\\v\\ufeff\\u200b]+", " ").strip();
         }
     }
 
@@ -136,6 +145,8 @@ public class ProfileResource {
     }
 
     private static String normalised(String email) {
-        return email == null ? null : email.replaceAll("[\\p{Cf}\\h]", " ").strip().toLowerCase(Locale.ROOT);
+        return email == null
+                ? null
+                : email.replaceAll("[\\p{Cf}\\h]", " ").strip().toLowerCase(Locale.ROOT);
     }
 }

@@ -19,7 +19,8 @@ public class Users {
     /** How far the identity provider's clock may be ahead. */
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
 
-    private static final String BY_SUB = "select id, email, name, deleted_at, profile_changed_at from app_user where sub = ?1";
+    private static final String BY_SUB =
+            "select id, email, name, deleted_at, profile_changed_at from app_user where sub = ?1";
 
     @Inject
     EntityManager database;
@@ -41,9 +42,8 @@ public class Users {
     Principal principal(String sub, String email, String name, Instant issuedAt) {
         String fresh = ids.next("usrp");
         return tenancy.asSubject(sub, fresh, () -> {
-            List<?> found = database.createNativeQuery(BY_SUB)
-                    .setParameter(1, sub)
-                    .getResultList();
+            List<?> found =
+                    database.createNativeQuery(BY_SUB).setParameter(1, sub).getResultList();
             if (found.isEmpty()) {
                 database.createNativeQuery("insert into app_user (id, sub, email, name, created_at, last_login_at)"
                                 + " values (?1, ?2, ?3, ?4, ?5, ?5) on conflict (sub) do nothing")
@@ -53,9 +53,7 @@ public class Users {
                         .setParameter(4, name)
                         .setParameter(5, clock.instant())
                         .executeUpdate();
-                found = database.createNativeQuery(BY_SUB)
-                        .setParameter(1, sub)
-                        .getResultList();
+                found = database.createNativeQuery(BY_SUB).setParameter(1, sub).getResultList();
             }
             Object[] row = (Object[]) found.getFirst();
             String id = (String) row[0];
@@ -87,20 +85,25 @@ public class Users {
     }
 
     private void change(Principal who, String assignments, String value) {
-        tenancy.asUser(who, () -> database.createNativeQuery(
-                        "update app_user set " + assignments + ", profile_changed_at = ?3 where id = ?1 and deleted_at is null")
-                .setParameter(1, who.userId())
-                .setParameter(2, value)
-                .setParameter(3, clock.instant())
-                .executeUpdate());
+        tenancy.asUser(
+                who,
+                () -> database.createNativeQuery("update app_user set " + assignments
+                                + ", profile_changed_at = ?3 where id = ?1 and deleted_at is null")
+                        .setParameter(1, who.userId())
+                        .setParameter(2, value)
+                        .setParameter(3, clock.instant())
+                        .executeUpdate());
     }
 
     /** Whether this user of the identity provider has signed in and is not deleted. */
     boolean exists(String sub) {
-        return tenancy.asSubject(sub, "", () -> !database.createNativeQuery(BY_SUB + " and deleted_at is null")
-                .setParameter(1, sub)
-                .getResultList()
-                .isEmpty());
+        return tenancy.asSubject(
+                sub,
+                "",
+                () -> !database.createNativeQuery(BY_SUB + " and deleted_at is null")
+                        .setParameter(1, sub)
+                        .getResultList()
+                        .isEmpty());
     }
 
     void signedIn(Principal who) {

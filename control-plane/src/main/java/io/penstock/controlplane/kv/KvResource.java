@@ -1,6 +1,5 @@
 package io.penstock.controlplane.kv;
 
-import io.penstock.controlplane.stream.PublishChecks;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.Statuses;
@@ -9,6 +8,7 @@ import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.stream.Buckets;
+import io.penstock.controlplane.stream.PublishChecks;
 import io.penstock.controlplane.stream.Publishing;
 import io.penstock.controlplane.stream.StreamAccess;
 import io.penstock.controlplane.tenancy.Permission;

@@ -93,7 +93,8 @@ final class Expression {
                     .map(CelNavigableExpr::expr)
                     .filter(node -> node.getKind() == Kind.CALL)
                     .forEach(call -> checkSearch(tree, call));
-            CelAbstractSyntaxTree runnable = CEL.check(JsonArithmetic.keepingFractions(tree)).getAst();
+            CelAbstractSyntaxTree runnable =
+                    CEL.check(JsonArithmetic.keepingFractions(tree)).getAst();
             return new Expression(CEL.createProgram(runnable), RequiredTexts.of(tree.getExpr()));
         } catch (CelValidationException wrong) {
             CelIssue first = wrong.getErrors().getFirst();

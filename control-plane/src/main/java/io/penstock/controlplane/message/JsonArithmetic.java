@@ -27,7 +27,8 @@ final class JsonArithmetic {
         mixed(builder, DIVIDE, (a, b) -> a / b);
         builder.addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
                 QUOTIENT, CelOverloadDecl.newGlobalOverload(QUOTIENT, SimpleType.DYN, SimpleType.DYN, SimpleType.DYN)));
-        builder.addFunctionBindings(CelFunctionBinding.from(QUOTIENT, Number.class, Number.class, JsonArithmetic::quotient));
+        builder.addFunctionBindings(
+                CelFunctionBinding.from(QUOTIENT, Number.class, Number.class, JsonArithmetic::quotient));
     }
 
     private static void mixed(CelBuilder builder, String operator, CelFunctionOverload.Binary<Double, Double> apply) {
@@ -50,7 +51,8 @@ final class JsonArithmetic {
                 .getRoot()
                 .allNodes()
                 .map(CelNavigableMutableExpr::expr)
-                .filter(node -> node.getKind() == Kind.CALL && DIVIDE.equals(node.call().function()))
+                .filter(node ->
+                        node.getKind() == Kind.CALL && DIVIDE.equals(node.call().function()))
                 .filter(node -> checked.getType(node.id()).equals(Optional.of(SimpleType.DYN)))
                 .forEach(node -> node.call().setFunction(QUOTIENT));
         return CelAbstractSyntaxTree.newParsedAst(tree.toParsedAst().getExpr(), checked.getSource());

@@ -1,10 +1,10 @@
 package io.penstock.controlplane.message;
 
-import io.penstock.controlplane.stream.PublishChecks;
 import io.penstock.controlplane.broker.Messaging;
 import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.stream.Messages;
+import io.penstock.controlplane.stream.PublishChecks;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.Durations;
@@ -38,7 +38,8 @@ public class SubjectMessagesResource {
     private final Bodies bodies;
     private final Idempotency idempotency;
 
-    SubjectMessagesResource(Publisher publisher, Tails tails, PublishChecks checks, Bodies bodies, Idempotency idempotency) {
+    SubjectMessagesResource(
+            Publisher publisher, Tails tails, PublishChecks checks, Bodies bodies, Idempotency idempotency) {
         this.publisher = publisher;
         this.tails = tails;
         this.checks = checks;

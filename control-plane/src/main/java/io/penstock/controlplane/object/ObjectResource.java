@@ -1,12 +1,12 @@
 package io.penstock.controlplane.object;
 
-import io.penstock.controlplane.stream.PublishChecks;
-import io.penstock.controlplane.stream.StreamAccess;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.StreamSubjects;
 import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.stream.Buckets;
+import io.penstock.controlplane.stream.PublishChecks;
+import io.penstock.controlplane.stream.StreamAccess;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Paging;

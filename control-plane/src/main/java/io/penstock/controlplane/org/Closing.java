@@ -14,10 +14,7 @@ public class Closing {
     private final Audit audit;
     private final Clock clock;
 
-    Closing(
-            EntityManager database,
-            Audit audit,
-            Clock clock) {
+    Closing(EntityManager database, Audit audit, Clock clock) {
         this.database = database;
         this.audit = audit;
         this.clock = clock;
@@ -32,15 +29,17 @@ public class Closing {
 
     /** Does nothing if the organisation is closed already. */
     public void close(Scope scope) {
-        int closed = database.createNativeQuery("update organization set state = 'closed', updated_at = ?2, version = version + 1"
-                        + " where id = ?1 and state <> 'closed'")
+        int closed = database.createNativeQuery(
+                        "update organization set state = 'closed', updated_at = ?2, version = version + 1"
+                                + " where id = ?1 and state <> 'closed'")
                 .setParameter(1, scope.orgId())
                 .setParameter(2, clock.instant())
                 .executeUpdate();
         if (closed == 0) {
             return;
         }
-        database.createNativeQuery("update service_account set disabled = true, version = version + 1 where org_id = ?1")
+        database.createNativeQuery(
+                        "update service_account set disabled = true, version = version + 1 where org_id = ?1")
                 .setParameter(1, scope.orgId())
                 .executeUpdate();
         database.createNativeQuery("update invitation set state = 'revoked' where org_id = ?1 and state = 'pending'")

@@ -242,7 +242,8 @@ public class EntitlementFeed {
             entitlements.store(offered);
             accounts.restrict(scope, offered);
             // An entitlement from a restored backup must not cut the accounts of a tenant that has upgraded since.
-            if (offered.generation() > copy.generation() && !offered.planLimits().equals(copy.planLimits())) {
+            if (offered.generation() > copy.generation()
+                    && !offered.planLimits().equals(copy.planLimits())) {
                 planChanged.fire(new PlanChanged(scope, copy, offered));
             }
             owners.bar(scope, offered.standing());

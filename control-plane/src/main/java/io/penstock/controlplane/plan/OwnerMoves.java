@@ -40,27 +40,32 @@ public class OwnerMoves {
         String former = mailbox(formerEmail);
         String present = mailbox(presentEmail);
         for (String org : organizations("started_organization", former)) {
-            tenancy.holding(present, () -> database.createNativeQuery(
-                            "insert into started_organization (mailbox, org_id) values (?1, ?2) on conflict do nothing")
-                    .setParameter(1, present)
-                    .setParameter(2, org)
-                    .executeUpdate());
+            tenancy.holding(
+                    present,
+                    () -> database.createNativeQuery(
+                                    "insert into started_organization (mailbox, org_id) values (?1, ?2) on conflict do nothing")
+                            .setParameter(1, present)
+                            .setParameter(2, org)
+                            .executeUpdate());
         }
         for (String org : organizations("barred_owner", former)) {
-            tenancy.runAs(org, _ -> database.createNativeQuery("insert into barred_owner (mailbox, org_id, by_staff)"
-                            + " select ?1, org_id, by_staff from barred_owner where mailbox = ?2 and org_id = ?3"
-                            + " on conflict do nothing")
-                    .setParameter(1, present)
-                    .setParameter(2, former)
-                    .setParameter(3, org)
-                    .executeUpdate());
+            tenancy.runAs(
+                    org,
+                    _ -> database.createNativeQuery("insert into barred_owner (mailbox, org_id, by_staff)"
+                                    + " select ?1, org_id, by_staff from barred_owner where mailbox = ?2 and org_id = ?3"
+                                    + " on conflict do nothing")
+                            .setParameter(1, present)
+                            .setParameter(2, former)
+                            .setParameter(3, org)
+                            .executeUpdate());
         }
     }
 
     private void carryUnpaidInvoices(String former, String present) {
         var why = new AccountService.Reason("system:profile", "owner.move", ids.next("req"));
         byte[] body = JsonObject.of("from", former, "to", present).toBuffer().getBytes();
-        Billing.Answer answer = billing.call(Billing.Call.of(why, "POST", "/owner-moves").withBody(body));
+        Billing.Answer answer =
+                billing.call(Billing.Call.of(why, "POST", "/owner-moves").withBody(body));
         // Billing of the previous release lacks the route, and holds nothing against a mailbox.
         if (!answer.ok() && answer.status() != 404) {
             throw ProblemException.of(ErrorCode.UNAVAILABLE, "The address cannot be changed while billing is away.")
@@ -77,9 +82,11 @@ public class OwnerMoves {
     }
 
     private List<String> organizations(String table, String mailbox) {
-        List<?> rows = tenancy.holding(mailbox, () -> database.createNativeQuery("select org_id from " + table + " where mailbox = ?1")
-                .setParameter(1, mailbox)
-                .getResultList());
+        List<?> rows = tenancy.holding(
+                mailbox,
+                () -> database.createNativeQuery("select org_id from " + table + " where mailbox = ?1")
+                        .setParameter(1, mailbox)
+                        .getResultList());
         return rows.stream().map(String.class::cast).toList();
     }
 

@@ -19,7 +19,13 @@ public class Pool {
     private final EntityManager database;
     private final Clock clock;
 
-    Pool(Entitlements entitlements, PooledAccounts accounts, Billing billing, Closing closing, EntityManager database, Clock clock) {
+    Pool(
+            Entitlements entitlements,
+            PooledAccounts accounts,
+            Billing billing,
+            Closing closing,
+            EntityManager database,
+            Clock clock) {
         this.entitlements = entitlements;
         this.accounts = accounts;
         this.billing = billing;

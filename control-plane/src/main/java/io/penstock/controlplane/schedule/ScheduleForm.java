@@ -1,20 +1,20 @@
 package io.penstock.controlplane.schedule;
 
-import io.penstock.controlplane.stream.PublishChecks;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import io.penstock.protocol.jetstream.GoTime;
-import io.penstock.protocol.schedule.Timing;
-import io.penstock.protocol.schedule.TimeZones;
 import io.penstock.controlplane.broker.HeaderText;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.stream.Messages;
+import io.penstock.controlplane.stream.PublishChecks;
 import io.penstock.controlplane.stream.Publishing;
 import io.penstock.controlplane.stream.StreamAccess;
 import io.penstock.controlplane.web.Durations;
+import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.schedule.TimeZones;
+import io.penstock.protocol.schedule.Timing;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -70,8 +70,7 @@ final class ScheduleForm {
             headers.put(ROLLUP, "sub");
         }
         if (form.headers() != null) {
-            form.headers()
-                    .forEach((name, value) -> headers.put(ownHeader(name), ownValue(value)));
+            form.headers().forEach((name, value) -> headers.put(ownHeader(name), ownValue(value)));
         }
         return new Draft(
                 form.subject(),
@@ -90,8 +89,12 @@ final class ScheduleForm {
             throw PublishChecks.refusal("the pattern is invalid, never fires, or takes no time zone");
         }
         String source = draft.headers().get(SOURCE);
-        if (source != null && (!stream.takes(source) || source.equals(draft.subject()) || source.equals(draft.headers().get(TARGET)))) {
-            throw PublishChecks.refusal("the source must be a subject of the stream other than the schedule's and the target");
+        if (source != null
+                && (!stream.takes(source)
+                        || source.equals(draft.subject())
+                        || source.equals(draft.headers().get(TARGET)))) {
+            throw PublishChecks.refusal(
+                    "the source must be a subject of the stream other than the schedule's and the target");
         }
     }
 

@@ -1,13 +1,12 @@
 package io.penstock.controlplane.schedule;
 
-import java.time.Clock;
-import io.penstock.controlplane.stream.PublishChecks;
-import io.penstock.controlplane.stream.StreamForms;
 import io.penstock.controlplane.broker.StreamSubjects;
 import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.stream.Messages;
+import io.penstock.controlplane.stream.PublishChecks;
 import io.penstock.controlplane.stream.Publishing;
 import io.penstock.controlplane.stream.StreamAccess;
+import io.penstock.controlplane.stream.StreamForms;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
@@ -29,6 +28,7 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
+import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 
@@ -47,7 +47,14 @@ public class ScheduleResource {
     private final Bodies bodies;
     private final Idempotency idempotency;
 
-    ScheduleResource(StreamAccess access, Schedules schedules, Paging paging, PublishChecks checks, Clock clock, Bodies bodies, Idempotency idempotency) {
+    ScheduleResource(
+            StreamAccess access,
+            Schedules schedules,
+            Paging paging,
+            PublishChecks checks,
+            Clock clock,
+            Bodies bodies,
+            Idempotency idempotency) {
         this.access = access;
         this.schedules = schedules;
         this.paging = paging;

@@ -1,6 +1,5 @@
 package io.penstock.controlplane.snapshot;
 
-import java.util.concurrent.atomic.AtomicLong;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -28,6 +27,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import javax.crypto.Cipher;
 import javax.crypto.CipherOutputStream;
@@ -252,7 +252,8 @@ class NatsSnapshotStorage implements SnapshotStorage {
     /** An unanswered request is repeated, so that a long transfer outlasts a change of leader. */
     private byte[] storedChunk(Place place, long sequence) {
         ObjectNode query = json.createObjectNode().put("seq", sequence);
-        JsonNode answer = JetStream.ifThere(() -> api(place).ensure(place.account(), "STREAM.MSG.GET." + storeName(place), query))
+        JsonNode answer = JetStream.ifThere(
+                        () -> api(place).ensure(place.account(), "STREAM.MSG.GET." + storeName(place), query))
                 .orElseThrow(NatsSnapshotStorage::damaged);
         return Base64.getDecoder().decode(answer.at("/message/data").asText());
     }

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.snapshot;
 
-import io.penstock.controlplane.deadletter.DeadLetterPlaces;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.MetadataFlag;
+import io.penstock.controlplane.deadletter.DeadLetterPlaces;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.stream.StreamKind;
@@ -43,7 +43,8 @@ final class RestoreForm {
             throw invalid(
                     "name",
                     "reserved",
-                    "a bucket can only be restored from its own snapshot; use " + origin + ", or a name without KV_ and OBJ_");
+                    "a bucket can only be restored from its own snapshot; use " + origin
+                            + ", or a name without KV_ and OBJ_");
         }
         if (form.subjects() != null) {
             throw invalid("subjects", "bucket", "a bucket keeps its subjects; leave this out");

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.snapshot;
 
-import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.account.AccountEntity;
 import io.penstock.controlplane.account.AccountRepository;
+import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.plan.Pool;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
@@ -23,7 +23,8 @@ class ScheduledRuns implements DueHandler {
     static final String KIND = "snapshot.schedule";
 
     /** Each schedule holds one snapshot more than it keeps while it runs. Those of deleted schedules count too. */
-    static final int MAX_SCHEDULED_PER_ACCOUNT = SnapshotSchedules.MAX_KEPT_PER_ACCOUNT + SnapshotSchedules.MAX_PER_ACCOUNT;
+    static final int MAX_SCHEDULED_PER_ACCOUNT =
+            SnapshotSchedules.MAX_KEPT_PER_ACCOUNT + SnapshotSchedules.MAX_PER_ACCOUNT;
 
     private final Tenancy tenancy;
     private final SnapshotRows rows;
@@ -35,7 +36,16 @@ class ScheduledRuns implements DueHandler {
     private final DueTasks tasks;
     private final Clock clock;
 
-    ScheduledRuns(Tenancy tenancy, SnapshotRows rows, Snapshots snapshots, StreamAccess streams, AccountRepository accounts, JetStream jetStream, Pool pool, DueTasks tasks, Clock clock) {
+    ScheduledRuns(
+            Tenancy tenancy,
+            SnapshotRows rows,
+            Snapshots snapshots,
+            StreamAccess streams,
+            AccountRepository accounts,
+            JetStream jetStream,
+            Pool pool,
+            DueTasks tasks,
+            Clock clock) {
         this.tenancy = tenancy;
         this.rows = rows;
         this.snapshots = snapshots;

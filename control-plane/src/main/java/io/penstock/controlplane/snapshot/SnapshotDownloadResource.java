@@ -41,7 +41,13 @@ public class SnapshotDownloadResource {
     private final Audit audit;
     private final RoutingContext routing;
 
-    SnapshotDownloadResource(AccountAccess access, SnapshotRows rows, SnapshotStorage storage, Slots slots, Audit audit, RoutingContext routing) {
+    SnapshotDownloadResource(
+            AccountAccess access,
+            SnapshotRows rows,
+            SnapshotStorage storage,
+            Slots slots,
+            Audit audit,
+            RoutingContext routing) {
         this.access = access;
         this.rows = rows;
         this.storage = storage;
@@ -54,14 +60,19 @@ public class SnapshotDownloadResource {
     @Path("/{snapshot}/content")
     @Requires(Permission.MESSAGES_READ)
     public void download(@PathParam("account") String account, @PathParam("snapshot") String id) {
-        SnapshotEntity row = access.require(account, Permission.MESSAGES_READ, (scope, _) -> rows.get(scope, account, id));
+        SnapshotEntity row =
+                access.require(account, Permission.MESSAGES_READ, (scope, _) -> rows.get(scope, account, id));
         if (!row.isTaken()) {
             throw ProblemException.of(ErrorCode.STATE_CONFLICT, "Only a snapshot that is ready can be downloaded.");
         }
         slots.run(Slots.Kind.TRANSFER, row.orgId, () -> {
             SnapshotStorage.Archive archive = storage.open(row.place(), row.secrets());
             access.require(account, Permission.MESSAGES_READ, (scope, _) -> {
-                audit.success(scope, "snapshot.downloaded", row.path(), Map.of("stream", row.stream, "size", row.storedBytes));
+                audit.success(
+                        scope,
+                        "snapshot.downloaded",
+                        row.path(),
+                        Map.of("stream", row.stream, "size", row.storedBytes));
                 return null;
             });
             send(row, archive);

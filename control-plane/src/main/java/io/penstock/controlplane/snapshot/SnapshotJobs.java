@@ -61,7 +61,13 @@ class SnapshotJobs implements DueHandler {
     private interface Ending extends BiConsumer<Scope, SnapshotEntity> {}
 
     SnapshotJobs(
-            Tenancy tenancy, SnapshotRows rows, SnapshotStorage storage, ScheduledRuns runs, DueTasks tasks, Audit audit, Clock clock) {
+            Tenancy tenancy,
+            SnapshotRows rows,
+            SnapshotStorage storage,
+            ScheduledRuns runs,
+            DueTasks tasks,
+            Audit audit,
+            Clock clock) {
         this.tenancy = tenancy;
         this.rows = rows;
         this.storage = storage;
@@ -228,11 +234,7 @@ class SnapshotJobs implements DueHandler {
     }
 
     private Ending restore(SnapshotEntity job, AtomicLong progress) {
-        storage.restore(
-                job.place(),
-                SnapshotEntity.parse(job.restoreConfig),
-                job.secrets(),
-                progress::set);
+        storage.restore(job.place(), SnapshotEntity.parse(job.restoreConfig), job.secrets(), progress::set);
         return (_, row) -> {
             row.state = State.READY;
             row.restoredBytes = row.storedBytes;

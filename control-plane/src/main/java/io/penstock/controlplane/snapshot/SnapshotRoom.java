@@ -22,8 +22,9 @@ final class SnapshotRoom {
         if (limit >= 0 && needed > free) {
             throw ProblemException.of(
                     ErrorCode.STATE_CONFLICT,
-                    "The snapshot may need " + Limit.STORAGE_BYTES.quantity(needed) + " of storage, and the account has "
-                            + Limit.STORAGE_BYTES.quantity(free) + " free. Raise its limit, or delete snapshots and keep fewer.");
+                    "The snapshot may need " + Limit.STORAGE_BYTES.quantity(needed)
+                            + " of storage, and the account has " + Limit.STORAGE_BYTES.quantity(free)
+                            + " free. Raise its limit, or delete snapshots and keep fewer.");
         }
     }
 }

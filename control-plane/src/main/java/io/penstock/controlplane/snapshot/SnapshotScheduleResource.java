@@ -48,7 +48,15 @@ public class SnapshotScheduleResource {
     private final Paging paging;
     private final Bodies bodies;
 
-    SnapshotScheduleResource(AccountAccess access, StreamAccess streams, SnapshotSchedules schedules, Commands commands, DryRuns dryRuns, Idempotency idempotency, Paging paging, Bodies bodies) {
+    SnapshotScheduleResource(
+            AccountAccess access,
+            StreamAccess streams,
+            SnapshotSchedules schedules,
+            Commands commands,
+            DryRuns dryRuns,
+            Idempotency idempotency,
+            Paging paging,
+            Bodies bodies) {
         this.access = access;
         this.streams = streams;
         this.schedules = schedules;
@@ -101,13 +109,16 @@ public class SnapshotScheduleResource {
         RestoreForm.requireStreamName("stream", form.stream());
         StreamAccess.Found found = streams.find(account, form.stream(), Permission.STREAMS_WRITE);
         if (dryRun) {
-            return Response.ok(dryRuns.of(account, scope -> schedules.create(scope, found, form))).build();
+            return Response.ok(dryRuns.of(account, scope -> schedules.create(scope, found, form)))
+                    .build();
         }
         String path = SnapshotScheduleEntity.path(account, found.name());
-        return idempotency.once(body, () -> access.require(account, Permission.STREAMS_WRITE, (scope, _) -> {
-            SnapshotSchedule made = schedules.create(scope, found, form).after();
-            return idempotency.settle(Idempotency.Answer.created(made, made.etag(), path));
-        }));
+        return idempotency.once(
+                body,
+                () -> access.require(account, Permission.STREAMS_WRITE, (scope, _) -> {
+                    SnapshotSchedule made = schedules.create(scope, found, form).after();
+                    return idempotency.settle(Idempotency.Answer.created(made, made.etag(), path));
+                }));
     }
 
     @GET
@@ -136,7 +147,10 @@ public class SnapshotScheduleResource {
             access.require(account, Permission.STREAMS_WRITE);
             return Response.ok(dryRuns.of(account, work)).build();
         }
-        return Etags.answer(access.require(account, Permission.STREAMS_WRITE, (scope, _) -> work.apply(scope).after()));
+        return Etags.answer(access.require(
+                account,
+                Permission.STREAMS_WRITE,
+                (scope, _) -> work.apply(scope).after()));
     }
 
     @DELETE

@@ -112,7 +112,8 @@ class SnapshotSchedules {
         }
         Outcome<SnapshotSchedule> outcome = Outcome.changed(before, audited(scope, "snapshot_schedule.updated", row));
         return row.keep < before.keep()
-                ? outcome.warning("The next successful run deletes all scheduled snapshots but the newest " + row.keep + ".")
+                ? outcome.warning(
+                        "The next successful run deletes all scheduled snapshots but the newest " + row.keep + ".")
                 : outcome;
     }
 
@@ -165,7 +166,8 @@ class SnapshotSchedules {
         if (keep > MAX_KEPT_PER_ACCOUNT - others) {
             throw outOfRange(
                     "keep",
-                    "an account's schedules keep at most " + MAX_KEPT_PER_ACCOUNT + " snapshots together, and the others keep " + others);
+                    "an account's schedules keep at most " + MAX_KEPT_PER_ACCOUNT
+                            + " snapshots together, and the others keep " + others);
         }
         return keep;
     }
@@ -186,7 +188,8 @@ class SnapshotSchedules {
 
     /** The tag covers only the settings, so a run does not fail somebody's edit. */
     private static String etag(SnapshotScheduleEntity row) {
-        return Etags.ofContent(row.id + " " + row.everySeconds + " " + row.startAt + " " + row.keep + " " + row.withConsumers);
+        return Etags.ofContent(
+                row.id + " " + row.everySeconds + " " + row.startAt + " " + row.keep + " " + row.withConsumers);
     }
 
     private static SnapshotSchedule view(SnapshotScheduleEntity row, List<SnapshotEntity> oldestFirst) {

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.snapshot;
 
-import java.util.function.Consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /** Moves snapshots within the broker. Calls block, can be repeated, and fail with a {@code ProblemException}. */

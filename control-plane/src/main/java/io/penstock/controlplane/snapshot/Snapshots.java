@@ -1,6 +1,5 @@
 package io.penstock.controlplane.snapshot;
 
-import io.penstock.controlplane.stream.StreamKind;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.audit.Audit;
@@ -16,6 +15,7 @@ import io.penstock.controlplane.snapshot.SnapshotResource.SnapshotRestoreRequest
 import io.penstock.controlplane.snapshot.SnapshotResource.StreamSnapshot;
 import io.penstock.controlplane.snapshot.SnapshotResource.StreamSnapshotCreate;
 import io.penstock.controlplane.stream.StreamAccess;
+import io.penstock.controlplane.stream.StreamKind;
 import io.penstock.controlplane.task.DueTasks;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.web.Etags;
@@ -86,10 +86,14 @@ class Snapshots {
     Outcome<StreamSnapshot> create(Scope scope, StreamAccess.Found stream, StreamSnapshotCreate form) {
         requireSmallEnough(stream);
         rows.lockOrganization(scope);
-        if (rows.of(scope, stream.account()).stream().filter(row -> !row.scheduled).count() >= MAX_PER_ACCOUNT) {
+        if (rows.of(scope, stream.account()).stream()
+                        .filter(row -> !row.scheduled)
+                        .count()
+                >= MAX_PER_ACCOUNT) {
             throw ProblemException.of(
                             ErrorCode.STATE_CONFLICT,
-                            "An account keeps at most " + MAX_PER_ACCOUNT + " snapshots besides the scheduled ones. Delete one first.")
+                            "An account keeps at most " + MAX_PER_ACCOUNT
+                                    + " snapshots besides the scheduled ones. Delete one first.")
                     .param("limit", MAX_PER_ACCOUNT);
         }
         SnapshotEntity row = draft(scope, stream.account(), stream.name());

@@ -21,7 +21,8 @@ public class SignInSettings {
         void refuseWhileLeased() {
             if (leased) {
                 throw ProblemException.of(
-                                ErrorCode.OPERATION_IN_PROGRESS, "The provider is being changed. Try again in a moment.")
+                                ErrorCode.OPERATION_IN_PROGRESS,
+                                "The provider is being changed. Try again in a moment.")
                         .header("Retry-After", "2");
             }
         }
@@ -49,7 +50,13 @@ public class SignInSettings {
                         + SignInRules.COLUMNS + " from organization o where o.id = ?1" + lock)
                 .setParameter(1, scope.orgId())
                 .getSingleResult();
-        return new Row((String) row[0], (String) row[1], (Long) row[2], (String) row[3], (Boolean) row[4], SignInRules.of(scope.orgId(), row, 5));
+        return new Row(
+                (String) row[0],
+                (String) row[1],
+                (Long) row[2],
+                (String) row[3],
+                (Boolean) row[4],
+                SignInRules.of(scope.orgId(), row, 5));
     }
 
     /** Keeps other changes of the provider out while Keycloak is called. Returns the lease's end, which identifies it. */

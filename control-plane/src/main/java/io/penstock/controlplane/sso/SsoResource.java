@@ -57,7 +57,13 @@ public class SsoResource {
 
     /** The settings as they are shown. */
     public record Sso(
-            boolean configured, String issuer, String clientId, String requiredDomain, String redirectUri, String signInUrl, String etag)
+            boolean configured,
+            String issuer,
+            String clientId,
+            String requiredDomain,
+            String redirectUri,
+            String signInUrl,
+            String etag)
             implements Tagged {}
 
     /** The provider to use. */
@@ -74,14 +80,18 @@ public class SsoResource {
             @Size(max = 1000, message = "at most 1,000 characters") @Pattern(regexp = PLAIN, message = NOT_PLAIN)
             String clientSecret,
 
-            @Pattern(regexp = "|[a-z0-9][a-z0-9.-]{0,188}\\.[a-z0-9-]{2,63}", message = "one domain in ASCII, such as example.com")
+            @Pattern(
+                    regexp = "|[a-z0-9][a-z0-9.-]{0,188}\\.[a-z0-9-]{2,63}",
+                    message = "one domain in ASCII, such as example.com")
             String requiredDomain) {
         public SsoPut {
             issuer = pasted(issuer);
             clientId = pasted(clientId);
             clientSecret = pasted(clientSecret);
             if (requiredDomain != null) {
-                requiredDomain = Objects.toString(pasted(requiredDomain), "").toLowerCase(Locale.ROOT).replaceFirst("^@(?=.)", "");
+                requiredDomain = Objects.toString(pasted(requiredDomain), "")
+                        .toLowerCase(Locale.ROOT)
+                        .replaceFirst("^@(?=.)", "");
             }
         }
 
@@ -163,21 +173,30 @@ public class SsoResource {
             settings.retireProvider(scope);
             audit.success(scope, "sso.removed", path(scope.orgId()), Map.of("issuer", row.issuer()));
         }
-        return new Begun(settings.lease(scope), domain, endsSessions ? null : row.rules().ssoSince());
+        return new Begun(
+                settings.lease(scope), domain, endsSessions ? null : row.rules().ssoSince());
     }
 
     private Sso finish(Scope scope, Begun begun, Provider provider, SsoPut form) {
         if (!settings.release(scope, begun.lease())) {
-            throw ProblemException.of(ErrorCode.STATE_CONFLICT, "Another change overtook this one. Save the provider again.");
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT, "Another change overtook this one. Save the provider again.");
         }
         // A token's auth_time has whole seconds.
-        Instant since = Objects.requireNonNullElse(begun.since(), clock.instant().truncatedTo(ChronoUnit.SECONDS));
+        Instant since =
+                Objects.requireNonNullElse(begun.since(), clock.instant().truncatedTo(ChronoUnit.SECONDS));
         settings.saveProvider(scope, provider.issuer(), form.clientId(), begun.domain(), since);
         audit.success(
                 scope,
                 "sso.updated",
                 path(scope.orgId()),
-                Map.of("issuer", provider.issuer(), "client_id", form.clientId(), "required_domain", Objects.toString(begun.domain(), "")));
+                Map.of(
+                        "issuer",
+                        provider.issuer(),
+                        "client_id",
+                        form.clientId(),
+                        "required_domain",
+                        Objects.toString(begun.domain(), "")));
         return view(scope);
     }
 

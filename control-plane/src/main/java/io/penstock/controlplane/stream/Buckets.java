@@ -159,7 +159,8 @@ public class Buckets {
             }
             StreamRecord deleted = access.deleted(account, form.kind().stream(bucket), permission);
             if (dryRun) {
-                return Response.ok(DryRuns.action(affected(streams.remains(deleted)))).build();
+                return Response.ok(DryRuns.action(affected(streams.remains(deleted))))
+                        .build();
             }
             streams.purge(deleted);
             return Response.noContent().build();

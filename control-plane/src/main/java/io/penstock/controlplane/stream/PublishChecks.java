@@ -26,7 +26,10 @@ public class PublishChecks {
 
     /** Checks a message against the account, and against the stream that would acknowledge it. */
     public void requireAccepted(String account, String subject, long bytes) {
-        long limit = access.require(account, Permission.MESSAGES_WRITE, (_, row) -> accounts.limits(row).payloadBytes());
+        long limit = access.require(
+                account,
+                Permission.MESSAGES_WRITE,
+                (_, row) -> accounts.limits(row).payloadBytes());
         if (limit >= 0 && bytes > limit) {
             throw refusal("the payload has " + bytes + " bytes, and the account's payload_bytes is " + limit);
         }

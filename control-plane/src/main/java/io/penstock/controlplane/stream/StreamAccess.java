@@ -1,6 +1,5 @@
 package io.penstock.controlplane.stream;
 
-import io.penstock.controlplane.tenancy.Tenancy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.account.AccountAccess;
@@ -18,6 +17,7 @@ import io.penstock.controlplane.region.Region;
 import io.penstock.controlplane.region.RegionHealth;
 import io.penstock.controlplane.region.Regions;
 import io.penstock.controlplane.tenancy.Permission;
+import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.JsonSettings;
 import io.penstock.controlplane.web.Names;
 import io.penstock.controlplane.web.SubjectPatterns;
@@ -119,7 +119,8 @@ public class StreamAccess {
         Optional<StreamRecord> record = tenancy.runAs(orgId, _ -> records.find(account, stream));
         return JetStream.ifThere(() -> jetStream.stream(account, stream))
                 .filter(info -> record.isEmpty() || !record.get().deleted(info))
-                .map(info -> new Found(account, info, record.isPresent() && record.get().deletionProtection()));
+                .map(info -> new Found(
+                        account, info, record.isPresent() && record.get().deletionProtection()));
     }
 
     private JetStream api(String account, String region, Permission permission) {

@@ -314,9 +314,10 @@ class ReviewTest {
 
     @Test
     void deadLettersBelongToTheirOnlyConsumerOrElseToTheirStream() {
-        deadLetters = new DeadLetterCounts.Counted(
-                Set.of("D"), List.of(new DeadLetterCounts.Pile("D", "dead.S.C", 2)), true);
-        assertThat(check(account(0, stream("", "", consumer("", ""), consumer("name:'B'", ""))))).hasSize(1);
+        deadLetters =
+                new DeadLetterCounts.Counted(Set.of("D"), List.of(new DeadLetterCounts.Pile("D", "dead.S.C", 2)), true);
+        assertThat(check(account(0, stream("", "", consumer("", ""), consumer("name:'B'", "")))))
+                .hasSize(1);
         assertThat(finding().target()).isEqualTo(Target.ofStream("D"));
         assertThat(check(withConsumer(1, "", ""))).containsExactly(FindingKind.DEAD_LETTERS_WAITING);
         assertThat(finding().target()).isEqualTo(Target.ofConsumer("S", "C"));
@@ -362,9 +363,12 @@ class ReviewTest {
     }
 
     private static Sample source(String state, long behindSeconds) {
-        return account(0, stream("",
-                "sources:[{name:'TILL',state:'%s',stall_reason:'origin_unreachable',lag_time:%d000000000}]"
-                        .formatted(state, behindSeconds)));
+        return account(
+                0,
+                stream(
+                        "",
+                        "sources:[{name:'TILL',state:'%s',stall_reason:'origin_unreachable',lag_time:%d000000000}]"
+                                .formatted(state, behindSeconds)));
     }
 
     private static Optional<List<EdgeSiteStates.State>> link(boolean up, boolean known, Instant ended) {

@@ -80,11 +80,16 @@ class ConditionTest {
         Condition lag = new Condition(List.of(), Metric.CONSUMER_LAG, "S", "c", false, 1L, null, "0s");
         assertThat(warning(lag, sample)).endsWith("there is no consumer c. Did you mean C?");
         assertThat(warning(lag, SampleOf.unlisted(0))).isEmpty();
-        assertThat(warning(new Condition(List.of(), Metric.STREAM_BYTES, null, null, false, 999_999L, null, "0s"), sample))
+        assertThat(warning(
+                        new Condition(List.of(), Metric.STREAM_BYTES, null, null, false, 999_999L, null, "0s"), sample))
                 .isEmpty();
-        assertThat(warning(new Condition(List.of(), Metric.STREAM_BYTES, null, null, false, 1_000_000L, null, "0s"), sample))
+        assertThat(warning(
+                        new Condition(List.of(), Metric.STREAM_BYTES, null, null, false, 1_000_000L, null, "0s"),
+                        sample))
                 .endsWith("the limit of 1 MB.");
-        assertThat(warning(new Condition(List.of(FindingKind.CREDENTIAL_UNUSED), null, "S", null, false, null, null, "0s"), sample))
+        assertThat(warning(
+                        new Condition(List.of(FindingKind.CREDENTIAL_UNUSED), null, "S", null, false, null, null, "0s"),
+                        sample))
                 .endsWith("is about a stream.");
     }
 

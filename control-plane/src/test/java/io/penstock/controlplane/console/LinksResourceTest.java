@@ -16,7 +16,8 @@ class LinksResourceTest {
                         "penstock.links.support", "mailto:help@example.com",
                         "penstock.links.status", "",
                         "penstock.links.terms", " https://example.com/terms?lang=en ")))
-                .isEqualTo(new OperatorLinks("mailto:help@example.com", null, "https://example.com/terms?lang=en", null));
+                .isEqualTo(
+                        new OperatorLinks("mailto:help@example.com", null, "https://example.com/terms?lang=en", null));
     }
 
     @Test
@@ -28,6 +29,8 @@ class LinksResourceTest {
     }
 
     private static OperatorLinks links(Map<String, String> settings) {
-        return new LinksResource(new SmallRyeConfigBuilder().withDefaultValues(settings).build()).get();
+        return new LinksResource(
+                        new SmallRyeConfigBuilder().withDefaultValues(settings).build())
+                .get();
     }
 }

@@ -15,7 +15,8 @@ class DeadLetterDefaultsTest {
 
     @Test
     void theHomeKeepsThePlainNamesUnlessAFormerHomeHasThem() {
-        assertThat(DeadLetterDefaults.of("east", "east", () -> false)).isEqualTo(new DeadLetterDefaults("DEAD_LETTERS", "dead.", "east"));
+        assertThat(DeadLetterDefaults.of("east", "east", () -> false))
+                .isEqualTo(new DeadLetterDefaults("DEAD_LETTERS", "dead.", "east"));
         assertThat(DeadLetterDefaults.of("east", "east", () -> true).stream()).isEqualTo("DEAD_LETTERS_EAST");
     }
 }

@@ -82,7 +82,9 @@ class MessageFilterTest {
                             "int(json.kg) / 2 == 15 && seq / 2 == 3"))
                     .allMatch(expression -> finds(null, expression, "{\"kg\":" + kg + "}"));
         }
-        assertThat(finds(null, "json.id / 1 - 1541815603606036480 == 1 && json.name + json.code == 'MüllerAB-7'", ORDER)).isTrue();
+        assertThat(finds(
+                        null, "json.id / 1 - 1541815603606036480 == 1 && json.name + json.code == 'MüllerAB-7'", ORDER))
+                .isTrue();
         MessageFilter byZero = new MessageFilter(null, "json.id / 0 > 1");
         assertThat(byZero.test(message(ORDER))).isFalse();
         assertThat(byZero.failures()).isEqualTo(1);

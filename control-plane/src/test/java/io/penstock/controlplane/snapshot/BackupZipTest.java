@@ -35,8 +35,10 @@ class BackupZipTest {
         try (ZipInputStream zip = new ZipInputStream(new ByteArrayInputStream(sent.toByteArray()))) {
             assertThat(zip.getNextEntry().getName()).isEqualTo("backup.json");
             String description = new String(zip.readAllBytes(), StandardCharsets.UTF_8);
-            assertThat(SnapshotEntity.parse(description).at("/config/storage").asText()).isEqualTo("file");
-            assertThat(SnapshotEntity.parse(description).at("/config/max_bytes").asInt()).isEqualTo(100);
+            assertThat(SnapshotEntity.parse(description).at("/config/storage").asText())
+                    .isEqualTo("file");
+            assertThat(SnapshotEntity.parse(description).at("/config/max_bytes").asInt())
+                    .isEqualTo(100);
             assertThat(zip.getNextEntry().getName()).isEqualTo("stream.arc.s2");
             assertThat(zip.readAllBytes()).hasSize(8 * CHUNK_BYTES);
         }

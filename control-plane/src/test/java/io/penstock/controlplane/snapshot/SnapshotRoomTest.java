@@ -17,6 +17,7 @@ class SnapshotRoomTest {
         require("{'storage': 240, 'limits': {'max_storage': 510}}");
         require("{'limits': {'max_storage': 0}, 'tiers': {'R3': {'storage': 80, 'limits': {'max_storage': 170}}}}");
 
-        assertThatThrownBy(() -> require("{'storage': 240, 'limits': {'max_storage': 509}}")).hasMessageContainingAll("270", "269");
+        assertThatThrownBy(() -> require("{'storage': 240, 'limits': {'max_storage': 509}}"))
+                .hasMessageContainingAll("270", "269");
     }
 }

@@ -2,8 +2,8 @@ package io.penstock.controlplane.testing;
 
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
-import java.security.SecureRandom;
 import io.penstock.controlplane.testing.ApiClient.Answer;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
 

@@ -19,7 +19,8 @@ public class SignInSeeds implements MatrixSeeds {
             case "changeName" -> Optional.of(Map.of("name", name));
             case "changePassword" -> Optional.of(Map.of("current_password", "x", "password", "another password"));
             case "changeEmail" -> Optional.of(Map.of("current_password", "x", "email", "new@persons.test"));
-            case "confirmEmail" -> Optional.of(Map.of("current_password", "x", "email", "new@persons.test", "code", "1"));
+            case "confirmEmail" ->
+                Optional.of(Map.of("current_password", "x", "email", "new@persons.test", "code", "1"));
             default -> Optional.empty();
         };
     }

@@ -315,21 +315,27 @@ class PooledLimitsTest {
 
         JsonNode refusal = cluster.create("A", 3, "\"max_bytes\":" + maxBytes);
 
-        assertThat(refusal.at("/error/description").asText()).startsWith("insufficient storage resources available: 3 replicas need ").contains("at most 29.29 KiB of the account's 29.3 KiB is left");
+        assertThat(refusal.at("/error/description").asText())
+                .startsWith("insufficient storage resources available: 3 replicas need ")
+                .contains("at most 29.29 KiB of the account's 29.3 KiB is left");
     }
 
     @Test
     void refusalsGiveFiguresAndARemedy() {
         form(1, limits(10L << 20, 2, -1).withPolicy(3, false));
 
-        assertThat(cluster.create("BIG", 1, "\"max_bytes\":" + (5 << 20)).at("/error/description").asText())
+        assertThat(cluster.create("BIG", 1, "\"max_bytes\":" + (5 << 20))
+                        .at("/error/description")
+                        .asText())
                 .isEqualTo("insufficient storage resources available: 3 replicas need 15 MiB, and at most 10 MiB of"
                         + " the account's 10 MiB is left; lower max_bytes, shrink another stream, or raise the"
                         + " account's limit in the console. Streams of this account get at least 3 replicas unless"
                         + " their metadata has penstock.single_replica=true");
         create("A", 3, "");
         cluster.publish("A.x", "1", "x".repeat(1000));
-        assertThat(cluster.create("B", 3, "\"max_bytes\":" + (10 << 20) / 3).at("/error/description").asText())
+        assertThat(cluster.create("B", 3, "\"max_bytes\":" + (10 << 20) / 3)
+                        .at("/error/description")
+                        .asText())
                 .contains("3 replicas need 10 MiB, and at most 9.99 MiB of");
         create("B", 3, "");
         assertThat(cluster.create("C", 3, "").at("/error/description").asText())

@@ -11,9 +11,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.TestingRegions.Client;
 import io.penstock.jetstream.TestingRegions.Region;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 

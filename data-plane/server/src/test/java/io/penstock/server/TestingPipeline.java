@@ -188,7 +188,9 @@ final class TestingPipeline {
 
     private void change(Connection at, String subject, String body) throws Exception {
         JsonNode answer = api(at, subject, body);
-        assertThat(answer.has("config")).as("seed %d: %s: %s", seed, body, answer).isTrue();
+        assertThat(answer.has("config"))
+                .as("seed %d: %s: %s", seed, body, answer)
+                .isTrue();
     }
 
     /** In the subject and the body, # stands for the seed. */

@@ -154,7 +154,11 @@ public final class StripeProvider implements CardProvider {
     @Override
     public Dispute readDispute(String disputeId) {
         var dispute = call(() -> client.v1().disputes().retrieve(disputeId));
-        return new Dispute(dispute.getId(), dispute.getPaymentIntent(), dispute.getStatus(), Boolean.TRUE.equals(dispute.getIsChargeRefundable()));
+        return new Dispute(
+                dispute.getId(),
+                dispute.getPaymentIntent(),
+                dispute.getStatus(),
+                Boolean.TRUE.equals(dispute.getIsChargeRefundable()));
     }
 
     @Override

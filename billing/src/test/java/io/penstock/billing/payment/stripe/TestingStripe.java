@@ -166,11 +166,15 @@ public final class TestingStripe implements AutoCloseable {
 
     /** Where the bank's page at this URL sends the customer afterwards. */
     public synchronized String returnUrl(String url) {
-        return objects.get(last(url)).at("/next_action/redirect_to_url/return_url").asText();
+        return objects.get(last(url))
+                .at("/next_action/redirect_to_url/return_url")
+                .asText();
     }
 
     public synchronized void updateDispute(String id, String status, boolean refundable) {
-        publish("charge.dispute.updated", objects.get(id).put("status", status).put("is_charge_refundable", refundable));
+        publish(
+                "charge.dispute.updated",
+                objects.get(id).put("status", status).put("is_charge_refundable", refundable));
     }
 
     /** Opens a dispute of the card's latest successful charge and returns its id. */

@@ -8,7 +8,6 @@ import io.penstock.jetstream.quota.Quota;
 import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.protocol.jetstream.ApiError;
-import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -125,11 +124,18 @@ public final class AccountQuotas {
         counter.count(key, false, count -> {
             long amount = count.streams().getOrDefault(config.name(), 0L);
             boolean trimmed = key.resource() != QuotaKey.Resource.CONSUMERS && config.maxBytes() > 0;
-            take(hold, config, key, key.count(config, trimmed ? 0 : amount) - key.count(before, amount), granted, refused);
+            take(
+                    hold,
+                    config,
+                    key,
+                    key.count(config, trimmed ? 0 : amount) - key.count(before, amount),
+                    granted,
+                    refused);
         });
     }
 
-    private void take(Hold hold, StreamConfig stream, QuotaKey key, long amount, Runnable granted, Consumer<ApiError> refused) {
+    private void take(
+            Hold hold, StreamConfig stream, QuotaKey key, long amount, Runnable granted, Consumer<ApiError> refused) {
         if (amount <= 0 || key.limit(limits.get()) < 0) {
             granted.run();
             return;
@@ -143,7 +149,10 @@ public final class AccountQuotas {
             } else {
                 hold.release();
                 JetStreamLimits now = limits.get();
-                refused.accept(key.resource() == QuotaKey.Resource.CONSUMERS ? LimitErrors.consumers(now, key.limit(now)) : LimitErrors.bytes(now, stream, amount, quota.room()));
+                refused.accept(
+                        key.resource() == QuotaKey.Resource.CONSUMERS
+                                ? LimitErrors.consumers(now, key.limit(now))
+                                : LimitErrors.bytes(now, stream, amount, quota.room()));
             }
         });
     }

@@ -40,7 +40,9 @@ public final class LimitErrors {
     }
 
     private static ApiError count(JsError error, JetStreamLimits limits, long limit, String remedy) {
-        return isPooled(limits) ? explain(error, "the account's limit is " + limit + "; " + remedy + RAISE) : error.of();
+        return isPooled(limits)
+                ? explain(error, "the account's limit is " + limit + "; " + remedy + RAISE)
+                : error.of();
     }
 
     /** The refusal of a stream that needs more bytes than are left. Both amounts are counted as the limit is. */
@@ -54,7 +56,8 @@ public final class LimitErrors {
         QuotaKey key = QuotaKey.bytes(limits, stream);
         boolean perReplica = key.tier() == 0 && stream.numReplicas() > 1;
         String text = (perReplica ? stream.numReplicas() + " replicas need " : "the stream needs ")
-                + (needed > 1 ? size(needed, RoundingMode.UP) : "room") + ", and at most " + size(left, RoundingMode.DOWN)
+                + (needed > 1 ? size(needed, RoundingMode.UP) : "room") + ", and at most "
+                + size(left, RoundingMode.DOWN)
                 + " of the account's " + size(key.limit(limits), RoundingMode.HALF_UP)
                 + " is left; " + (stream.maxBytes() > 0 ? "lower max_bytes, " : "") + "shrink another stream" + RAISE;
         if (perReplica && stream.numReplicas() == limits.minReplicas()) {

@@ -61,7 +61,9 @@ public final class MemoryLedger {
             }
             refusals.incrementAndGet();
             String where = fits ? "on another server of the cluster" : "(" + bytes.get() + " bytes)";
-            return LimitErrors.explain(JsError.INSUFFICIENT_RESOURCES, "the account holds its share of the server's memory " + where
+            return LimitErrors.explain(
+                    JsError.INSUFFICIENT_RESOURCES,
+                    "the account holds its share of the server's memory " + where
                             + "; delete or purge streams or consumers");
         }
     }

@@ -1,9 +1,9 @@
 package io.penstock.jetstream.account;
 
-import io.penstock.protocol.jetstream.JsException;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 

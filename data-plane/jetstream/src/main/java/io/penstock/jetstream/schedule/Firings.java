@@ -1,10 +1,10 @@
 package io.penstock.jetstream.schedule;
 
-import io.penstock.protocol.schedule.TimeZones;
 import io.penstock.jetstream.state.ScheduleRecord;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.schedule.Schedule;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
+import io.penstock.protocol.schedule.TimeZones;
 import io.penstock.protocol.schedule.Timing;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StoredMessage;

@@ -1,9 +1,9 @@
 package io.penstock.jetstream.stream;
 
-import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.account.Restrictions;
 import io.penstock.jetstream.config.JetStreamOptions;

@@ -3,7 +3,6 @@ package io.penstock.jetstream.stream;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.Interest;
-import io.penstock.protocol.schedule.TimeZones;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.PublishResult;
@@ -16,6 +15,7 @@ import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.schedule.TimeZones;
 import java.util.function.Consumer;
 
 /**

@@ -1,7 +1,7 @@
 package io.penstock.jetstream.api.catalog;
 
-import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.account.Restrictions;
 import io.penstock.jetstream.account.StreamDirectory;

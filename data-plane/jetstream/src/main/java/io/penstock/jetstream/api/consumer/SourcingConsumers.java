@@ -1,6 +1,5 @@
 package io.penstock.jetstream.api.consumer;
 
-import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
@@ -12,6 +11,7 @@ import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.RetentionPolicy;
+import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -42,7 +42,9 @@ public final class SourcingConsumers {
         ConsumerConfig config = asked;
         if (asked.direct() && asked.sourcing() && !asked.name().isEmpty()) {
             config = stream.config().retention() == RetentionPolicy.LIMITS
-                    ? withinLimits(asked, stream.config()).name(asked.name() + "-" + suffix.get()).build()
+                    ? withinLimits(asked, stream.config())
+                            .name(asked.name() + "-" + suffix.get())
+                            .build()
                     : asked.toBuilder()
                             .direct(false)
                             .durableName(asked.name())

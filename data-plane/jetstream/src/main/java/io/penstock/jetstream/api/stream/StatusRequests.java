@@ -12,7 +12,6 @@ import io.penstock.jetstream.schedule.Scheduler;
 import io.penstock.jetstream.sourcing.SourceViews;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
-import io.penstock.protocol.schedule.Timing;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
@@ -23,6 +22,7 @@ import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.SourceStatus;
 import io.penstock.protocol.jetstream.StreamStatus;
+import io.penstock.protocol.schedule.Timing;
 import java.util.List;
 
 /** The requests about a stream's mirror, sources and schedules that only Penstock has. */

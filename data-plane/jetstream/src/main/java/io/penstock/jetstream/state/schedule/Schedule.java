@@ -1,6 +1,5 @@
 package io.penstock.jetstream.state.schedule;
 
-import io.penstock.protocol.schedule.Timing;
 import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.header.PublishHeaders;
@@ -10,6 +9,7 @@ import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.schedule.Timing;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.regex.Pattern;

@@ -1,10 +1,10 @@
 package io.penstock.jetstream.state.schedule;
 
-import io.penstock.protocol.schedule.Timing;
 import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.index.LongTable;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.schedule.Timing;
 import java.util.function.LongPredicate;
 
 /** When each schedule of a stream is due, by the sequence of its message. Only the last message of a subject can be one. */
