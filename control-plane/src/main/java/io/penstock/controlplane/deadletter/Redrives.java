@@ -13,6 +13,7 @@ import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.consumer.Consumers;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.stream.PublishChecks;
 import io.penstock.controlplane.stream.Publishing;
 import io.penstock.controlplane.tenancy.Permission;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -95,8 +96,7 @@ class Redrives {
 
     DryRun tryCancel(String account, JsonNode consumer) {
         if (!status(account, consumer).hasNonNull("redrive")) {
-            throw ProblemException.of(
-                    ErrorCode.BROKER_REJECTED, "The broker would refuse: the consumer has no redrive to cancel.");
+            throw PublishChecks.refusal("the consumer has no redrive to cancel");
         }
         return DryRuns.action(Map.of());
     }

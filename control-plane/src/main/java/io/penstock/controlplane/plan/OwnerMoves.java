@@ -7,12 +7,9 @@ import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Ids;
-import io.penstock.controlplane.web.PersistentMacs;
-import io.penstock.support.mail.Mailboxes;
 import io.vertx.core.json.JsonObject;
 import jakarta.inject.Singleton;
 import jakarta.persistence.EntityManager;
-import java.util.HexFormat;
 import java.util.List;
 
 /** Keeps what {@link Owners} and billing hold against a mailbox in force when its person changes the address. */
@@ -20,14 +17,14 @@ import java.util.List;
 public class OwnerMoves {
     private final Tenancy tenancy;
     private final EntityManager database;
-    private final PersistentMacs macs;
+    private final Owners owners;
     private final Billing billing;
     private final Ids ids;
 
-    OwnerMoves(Tenancy tenancy, EntityManager database, PersistentMacs macs, Billing billing, Ids ids) {
+    OwnerMoves(Tenancy tenancy, EntityManager database, Owners owners, Billing billing, Ids ids) {
         this.tenancy = tenancy;
         this.database = database;
-        this.macs = macs;
+        this.owners = owners;
         this.billing = billing;
         this.ids = ids;
     }
@@ -37,8 +34,8 @@ public class OwnerMoves {
         if (billing.configured()) {
             carryUnpaidInvoices(formerEmail, presentEmail);
         }
-        String former = mailbox(formerEmail);
-        String present = mailbox(presentEmail);
+        String former = owners.mailbox(formerEmail);
+        String present = owners.mailbox(presentEmail);
         for (String org : organizations("started_organization", former)) {
             tenancy.holding(
                     present,
@@ -88,9 +85,5 @@ public class OwnerMoves {
                         .setParameter(1, mailbox)
                         .getResultList());
         return rows.stream().map(String.class::cast).toList();
-    }
-
-    private String mailbox(String email) {
-        return HexFormat.of().formatHex(macs.mac(PersistentMacs.Purpose.MAILBOX, Mailboxes.canonical(email)));
     }
 }

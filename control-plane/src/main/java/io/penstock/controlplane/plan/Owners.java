@@ -111,7 +111,7 @@ public class Owners {
         return rows.stream().map(String.class::cast).toList();
     }
 
-    private String mailbox(String email) {
+    String mailbox(String email) {
         return HexFormat.of().formatHex(macs.mac(PersistentMacs.Purpose.MAILBOX, Mailboxes.canonical(email)));
     }
 }
