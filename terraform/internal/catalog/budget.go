@@ -47,9 +47,13 @@ var Budget = &engine.Kind{
 	},
 }
 
-// warnOfFee warns of a restricting budget that the monthly fee alone uses up. Without an answer from billing it stays silent.
+// warnOfFee warns of a new or changed restricting budget that the monthly fee alone uses up.
+// Without an answer from billing it stays silent.
 func warnOfFee(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {
 	action := textOf(step.Plan, "action")
+	if step.State != nil && action == textOf(step.State, "action") && textOf(step.Plan, "amount") == textOf(step.State, "amount") {
+		return nil
+	}
 	amount, err := quantity.ParseMoney(textOf(step.Plan, "amount"))
 	if err != nil || action == "" || action == "alert" || step.Plan["project"] != nil || env.Ready() != nil {
 		return nil
