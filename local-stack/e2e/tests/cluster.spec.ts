@@ -37,7 +37,7 @@ test('the margin of a stream goes down with each node that is lost and comes bac
   node('kill', lost);
   try {
     await expect(page.getByRole('listitem').filter({ hasText: lost })).toContainText('gone', { timeout: 120_000 });
-    await expect(row.getByText('0', { exact: true })).toBeVisible({ timeout: 120_000 });
+    await expect(row.getByText('no spare', { exact: true })).toBeVisible({ timeout: 120_000 });
     await expect(page.getByText(/No replica to spare for/)).toBeVisible();
     await expect.poll(advice, { timeout: 120_000 }).toBe('critical');
     await expect.poll(async () => (await owner.nats('req', 'safe.a', 'with two nodes')).output, { timeout: 120_000 }).toContain('"stream":"SAFE"');

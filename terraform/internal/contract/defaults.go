@@ -18,7 +18,7 @@ func (s *Server) defaults(schema string, x *exchange) map[string]any {
 	case "Account":
 		limits := s.doc.SynthObject(s.doc.Schema("AccountLimits"))
 		limits["jetstream"] = s.unlimited()
-		return map[string]any{"limits": limits, "home_region": "default", "regions": []any{"default"}, "rate_limits": noRates(), "public_key": "AAHZZFBCKGVVZX2Q5AV4QCH7TIFJ24OKOTU4DPRBTG5Y4RM5WXJCYCVF"}
+		return map[string]any{"limits": limits, "home_region": "default", "regions": []any{"default"}, "rate_limits": noRates(), "public_key": "AAHZZFBCKGVVZX2Q5AV4QCH7TIFJ24OKOTU4DPRBTG5Y4RM5WXJCY5SN"}
 	case "User":
 		return map[string]any{"rate_limits": noRates()}
 	case "Budget":
@@ -60,12 +60,12 @@ func (s *Server) complete(schema string, body map[string]any) {
 	case "Share", "StreamShare":
 		body["state"], body["decided_at"] = "accepted", body["created_at"]
 		if body["target_public_key"] == "" {
-			body["target_public_key"] = "AAHZZFBCKGVVZX2Q5AV4QCH7TIFJ24OKOTU4DPRBTG5Y4RM5WXJCYCVF"
+			body["target_public_key"] = "AAHZZFBCKGVVZX2Q5AV4QCH7TIFJ24OKOTU4DPRBTG5Y4RM5WXJCY5SN"
 		}
 		delete(body, "auto_accept")
 	case "Import":
 		if body["remote_public_key"] == "" {
-			body["remote_public_key"] = "AAHZZFBCKGVVZX2Q5AV4QCH7TIFJ24OKOTU4DPRBTG5Y4RM5WXJCYCVF"
+			body["remote_public_key"] = "AAHZZFBCKGVVZX2Q5AV4QCH7TIFJ24OKOTU4DPRBTG5Y4RM5WXJCY5SN"
 		}
 		body["activation"] = "share"
 		delete(body, "activation_token")

@@ -25,7 +25,7 @@ export function Refusal({ error }: { error: ApiError }) {
     <span className="wrap-words">
       {error.message}
       {overLimit ? link('/orgs/$org/limits', 'See the limits') : null}
-      {overLimit && context?.mayBill ? <> or{link('/orgs/$org/billing/plan', 'compare plans')}</> : null}
+      {overLimit && context?.mayBill ? <span> or{link('/orgs/$org/billing/plan', 'compare plans')}</span> : null}
       {error.code === 'payment_required' && context?.mayBill
         ? link('/orgs/$org/billing/invoices', 'See the invoices')
         : null}

@@ -2,6 +2,7 @@ package io.penstock.controlplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.controlplane.plan.DirectoryFeed;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.BillingSamples;
@@ -32,8 +33,8 @@ class ClosingTest extends PlanTest {
         Answer gone = tenant.api().get(tenant.accountPath());
         assertThat(Instant.parse(gone.text("params.purge_at")))
                 .isBefore(Instant.parse(gone.text("params.deleted_at")).plus(Duration.ofHours(2)));
-        await(() -> plans.entry(tenant.org()) != null
-                && plans.entry(tenant.org()).path("closed").asBoolean());
+        bean(DirectoryFeed.class).flush(tenant.org());
+        assertThat(plans.entry(tenant.org()).path("closed").asBoolean()).isTrue();
         assertThat(machine.get(org).status()).isIn(401, 404);
         assertThat(List.of(
                         createAccount(tenant, "again", Map.of()),

@@ -122,7 +122,7 @@ class PersonTest extends ApiTest {
                         "Idempotency-Key",
                         "k");
         assertThat(delete(ines, ines.email()).code()).isEqualTo("has_dependents");
-        PostgresResource.force("update account set state = 'deleted' where org_id = '" + org + "'");
+        PostgresResource.force("update account set state = 'deleted', deleted_at = now() where org_id = '" + org + "'");
 
         assertThat(delete(ines, ines.email()).status()).isEqualTo(204);
 
@@ -149,7 +149,7 @@ class PersonTest extends ApiTest {
     void signingUpAgainBringsThePersonBack() throws SQLException {
         Person ines = person("returner");
         String org = ready(ines);
-        PostgresResource.force("update account set state = 'deleted' where org_id = '" + org + "'");
+        PostgresResource.force("update account set state = 'deleted', deleted_at = now() where org_id = '" + org + "'");
         assertThat(delete(ines, ines.email()).status()).isEqualTo(204);
 
         Answer signup = nobody().post("/v1/signup", Map.of("email", ines.email()));

@@ -3,6 +3,8 @@ package io.penstock.controlplane.testing;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.claims.KeyType;
+import io.penstock.claims.NKeys;
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.accountservice.AccountService.AccountSpec;
 import io.penstock.controlplane.accountservice.AccountService.AccountStatus;
@@ -17,8 +19,10 @@ import io.quarkus.arc.Unremovable;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Alternative;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -257,7 +261,10 @@ public class TestingAccountService implements AccountService {
     }
 
     static String key(String prefix, String from) {
-        String letters = from.toUpperCase(java.util.Locale.ROOT).replaceAll("[^A-Z2-7]", "A");
-        return (prefix + letters + "A".repeat(56)).substring(0, 56);
+        byte[] id = UUID.nameUUIDFromBytes(from.getBytes(StandardCharsets.UTF_8))
+                .toString()
+                .getBytes(StandardCharsets.UTF_8);
+        return NKeys.encodePublicKey(
+                prefix.equals("U") ? KeyType.USER : KeyType.ACCOUNT, Arrays.copyOf(id, NKeys.RAW_LENGTH));
     }
 }
