@@ -2,6 +2,7 @@ package io.penstock.billing.subscription;
 
 import io.penstock.billing.catalog.Limits;
 import io.penstock.billing.catalog.PlanVersion;
+import io.penstock.protocol.text.ByteSizes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,8 +39,13 @@ public record Excess(String limit, long allowed, long used) {
 
     static String describe(List<Excess> excess) {
         return excess.stream()
-                .map(over -> over.limit + " (" + (over.used == Limits.UNLIMITED ? "unlimited" : over.used + " in use")
-                        + ", " + over.allowed + " allowed)")
+                .map(over -> over.limit + " ("
+                        + (over.used == Limits.UNLIMITED ? "unlimited" : over.quantity(over.used) + " in use") + ", "
+                        + over.quantity(over.allowed) + " allowed)")
                 .collect(Collectors.joining(", "));
+    }
+
+    private String quantity(long amount) {
+        return limit.endsWith("_bytes") ? ByteSizes.exact(amount) : Long.toString(amount);
     }
 }

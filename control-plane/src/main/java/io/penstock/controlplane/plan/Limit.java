@@ -1,8 +1,6 @@
 package io.penstock.controlplane.plan;
 
-import java.math.BigDecimal;
-import java.math.RoundingMode;
-import java.util.List;
+import io.penstock.protocol.text.ByteSizes;
 import java.util.Locale;
 
 /** The limits of a plan. A pooled one is divided among an organisation's accounts; the others are ceilings for each account. */
@@ -24,8 +22,6 @@ public enum Limit {
     EXPORTS(false, "export", "exports"),
     LEAF_NODES(false, "leaf node", "leaf nodes"),
     MAX_ACK_PENDING(false, "pending ack", "pending acks");
-
-    private static final List<String> UNITS = List.of("KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
 
     private final boolean pooled;
 
@@ -61,17 +57,6 @@ public enum Limit {
         if (amount == Amounts.UNLIMITED) {
             return "an unlimited amount";
         }
-        String number = String.format(Locale.ROOT, "%,d", amount);
-        if (singular != null) {
-            return number;
-        }
-        if (amount < 1024) {
-            return number + (amount == 1 ? " byte" : " bytes");
-        }
-        int power = (Long.SIZE - 1 - Long.numberOfLeadingZeros(amount)) / 10;
-        BigDecimal exact = BigDecimal.valueOf(amount).divide(BigDecimal.valueOf(1L << (10 * power)));
-        BigDecimal shown = exact.setScale(2, RoundingMode.DOWN);
-        String size = shown.stripTrailingZeros().toPlainString() + " " + UNITS.get(power - 1);
-        return shown.compareTo(exact) == 0 ? size : size + " (" + number + " bytes)";
+        return singular == null ? ByteSizes.exact(amount) : String.format(Locale.ROOT, "%,d", amount);
     }
 }
