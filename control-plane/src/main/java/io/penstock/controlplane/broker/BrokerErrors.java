@@ -49,8 +49,8 @@ final class BrokerErrors {
                                 ErrorCode.BROKER_REJECTED,
                                 "The organisation is restricted: " + said + ". Its Limits page says how to lift that.")
                         : noRoom(said, "Delete messages or streams that you do not need.");
-            case 10047 -> overLimit("storage_bytes", said, "Every replica counts. Lower max_bytes");
-            case 10028 -> overLimit("memory_bytes", said, "Every replica counts. Lower max_bytes");
+            case 10047 -> noSpace("storage_bytes", said);
+            case 10028 -> noSpace("memory_bytes", said);
             case 10027 -> overLimit("streams", said, "Delete a stream or bucket");
             case 10026 -> overLimit("consumers", said, "Delete a consumer, check the stream's max_consumers");
             case 10121 ->
@@ -72,6 +72,18 @@ final class BrokerErrors {
                         ? of(ErrorCode.BROKER_ERROR, "The broker failed: " + said + ".")
                         : of(ErrorCode.BROKER_REJECTED, "The broker refused: " + said + ".");
         };
+    }
+
+    /** The broker uses one code for the account's limit and for full nodes. Only a pooled limit comes with figures. */
+    private static ProblemException noSpace(String limit, String said) {
+        if (said.contains("; ")) {
+            return overLimit(limit, said, "Lower max_bytes");
+        }
+        return of(
+                        ErrorCode.BROKER_REJECTED,
+                        "The broker refused: " + said + ". Lower max_bytes. If the account's limit " + limit
+                                + " has room for every replica, the nodes lack the space: ask the operator.")
+                .param("limit", limit);
     }
 
     private static ProblemException overLimit(String limit, String said, String remedy) {

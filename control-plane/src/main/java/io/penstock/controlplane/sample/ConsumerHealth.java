@@ -31,7 +31,9 @@ public final class ConsumerHealth {
             case "filter_matches_nothing" -> new Health(State.WATCH, reason, "Its filter matches nothing");
             case "keys_blocked" -> new Health(blocked, reason, "Messages wait behind their keys");
             case "nobody_pulling" ->
-                new Health(blocked, reason, isPush(info) ? "Nobody subscribes" : "Nobody is pulling");
+                !behind && expiresSoon(info)
+                        ? Health.STEADY
+                        : new Health(blocked, reason, isPush(info) ? "Nobody subscribes" : "Nobody is pulling");
             case "ack_window_full" ->
                 new Health(
                         blocked,
@@ -40,6 +42,12 @@ public final class ConsumerHealth {
                                 + " messages it may hold are unacknowledged");
             default -> new Health(State.WATCH, reason, "Stuck: " + reason.replace('_', ' '));
         };
+    }
+
+    /** Whether the broker is about to delete an unattended consumer, such as one that listed a bucket's keys. */
+    private static boolean expiresSoon(JsonNode info) {
+        long threshold = info.at("/config/inactive_threshold").asLong();
+        return !info.path("config").has("durable_name") && threshold > 0 && threshold <= LONG_LAG.toNanos();
     }
 
     private static Health moving(JsonNode info, boolean behind) {

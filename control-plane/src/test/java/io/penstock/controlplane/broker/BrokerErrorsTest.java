@@ -26,6 +26,13 @@ class BrokerErrorsTest {
         }
     }
 
+    @Test
+    void doesNotBlameTheAccountForFullNodes() {
+        assertThat(refusal(10047, "insufficient storage resources available"))
+                .hasMessageContaining("the nodes lack the space")
+                .hasMessageNotContaining("raise");
+    }
+
     private static ProblemException refusal(int code, String description) {
         return BrokerErrors.problem(
                 JsonNodeFactory.instance.objectNode().put("err_code", code).put("description", description));
