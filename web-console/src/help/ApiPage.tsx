@@ -11,7 +11,13 @@ import { HelpFrame, HelpSearch } from './HelpFrame';
 import { Markdown } from './Markdown';
 import { type ApiDocument, operationsOf } from './openapi';
 
-const topicTitle = (tag: string) => (tag === 'kv' ? 'KV buckets' : tag.charAt(0).toUpperCase() + tag.slice(1));
+const TITLES: Record<string, string> = {
+  kv: 'KV buckets',
+  'edge-sites': 'Edge sites',
+  signup: 'Sign-up',
+  organizations: 'Organisations',
+};
+const topicTitle = (tag: string) => TITLES[tag] ?? tag.charAt(0).toUpperCase() + tag.slice(1);
 
 /** The API reference, made from the document that this control plane serves. */
 export function ApiPage() {

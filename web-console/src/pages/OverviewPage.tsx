@@ -9,7 +9,7 @@ import type { Account } from '../api/types';
 import { RecentRefusals } from '../connections/RecentRefusals';
 import { jetStream, ownStreams } from '../lib/account-words';
 import { useHere } from '../frame/here';
-import { bytes, count, fromNow, plural, share } from '../lib/format';
+import { bytes, bytesLike, count, fromNow, plural, share } from '../lib/format';
 import { useNow } from '../lib/use-now';
 import { useAllowedInOrganization } from '../frame/permissions';
 import { GuardedLink } from '../frame/GuardedLink';
@@ -43,7 +43,7 @@ function Limits({ account }: { account: Account }) {
     <div className="stack" style={{ gap: 16 }}>
       {limited.map((row) => (
         <LevelRow key={row.name} name={row.name} percent={row.percent}>
-          {row.show(row.used ?? 0)} of {row.show(row.most)}
+          {row.show === bytes ? bytesLike(row.used ?? 0, row.most) : row.show(row.used ?? 0)} of {row.show(row.most)}
           {row.percent < 80 ? '' : `, ${row.at} at the limit`}
         </LevelRow>
       ))}

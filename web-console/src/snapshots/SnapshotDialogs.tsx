@@ -172,6 +172,9 @@ export function DownloadDialog({ snapshot, onClose }: Props) {
         label="Commands that restore the file"
         text={'unzip FILE.zip -d snapshot\nnats backup restore stream snapshot'}
       />
+      <p className="small">
+        For a server without a cluster, add <code>--replicas 1</code>.
+      </p>
     </Dialog>
   );
 }

@@ -10,7 +10,7 @@ export function AccountLimitChanges({ preview }: { preview: SubscriptionPreview 
       {accounts.map(([id, account], i) => (
         <details key={id} open={i === 0}>
           <summary className="bold break">New limits of account {account}</summary>
-          <table className="amounts">
+          <table className="amounts limit-changes">
             <caption className="vh">Limits of {account}</caption>
             <thead>
               <tr>
