@@ -18,6 +18,7 @@
   </licenses>
 
   <modules>
+    <module>libraries</module>
     <module>account-service</module>
     <module>data-plane</module>
     <module>control-plane</module>

@@ -12,9 +12,6 @@
   <packaging>pom</packaging>
   <name>Penstock account-service</name>
   <modules>
-    <module>claims</module>
-    <module>statement</module>
-    <module>support</module>
     <module>service</module>
   </modules>
 </project>

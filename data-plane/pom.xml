@@ -12,7 +12,6 @@
   <packaging>pom</packaging>
   <name>Penstock data plane</name>
   <modules>
-    <module>protocol</module>
     <module>storage</module>
     <module>consensus</module>
     <module>broker</module>

@@ -5,7 +5,7 @@ MOVE_IN_JAR=$ROOT/data-plane/move-in/target/penstock-move-in.jar
 
 build_move_in() {
   need_java
-  if newer "$MOVE_IN_JAR" data-plane/move-in/src/main data-plane/move-in/pom.xml data-plane/protocol/src/main; then
+  if newer "$MOVE_IN_JAR" data-plane/move-in/src/main data-plane/move-in/pom.xml libraries/protocol/src/main; then
     need_maven
     step "Building the move-in command" mvn_run -Dquick -DskipTests -pl data-plane/move-in -am install
   fi

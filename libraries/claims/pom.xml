@@ -5,7 +5,7 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.penstock</groupId>
-    <artifactId>penstock-account-service-parent</artifactId>
+    <artifactId>penstock-libraries</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
   <artifactId>penstock-claims</artifactId>

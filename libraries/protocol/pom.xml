@@ -5,15 +5,16 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.penstock</groupId>
-    <artifactId>penstock-account-service-parent</artifactId>
+    <artifactId>penstock-libraries</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>penstock-statement</artifactId>
-  <name>Penstock statement: signed requests between the services</name>
+  <artifactId>penstock-protocol</artifactId>
+  <name>Penstock protocol: wire codec, subjects, headers, JetStream messages</name>
   <dependencies>
     <dependency>
-      <groupId>com.nimbusds</groupId>
-      <artifactId>nimbus-jose-jwt</artifactId>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <version>${jackson.version}</version>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

@@ -5,15 +5,15 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>io.penstock</groupId>
-    <artifactId>penstock-data-plane</artifactId>
+    <artifactId>penstock-libraries</artifactId>
     <version>0.1.0-SNAPSHOT</version>
   </parent>
-  <artifactId>penstock-protocol</artifactId>
-  <name>Penstock protocol: wire codec, subjects, headers, JetStream messages</name>
+  <artifactId>penstock-statement</artifactId>
+  <name>Penstock statement: signed requests between the services</name>
   <dependencies>
     <dependency>
-      <groupId>com.fasterxml.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
+      <groupId>com.nimbusds</groupId>
+      <artifactId>nimbus-jose-jwt</artifactId>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>
