@@ -11,7 +11,7 @@ PARTS="archive broker images provider chart bom"
 
 # shellcheck source=/dev/null
 {
-  . "$ROOT/local-stack/src/main/sh/tools.sh"
+  . "$ROOT/scripts/tools.sh"
   . "$ROOT/deploy/tests/tools.sh"
 }
 # shellcheck source=deploy/packaging/tree.sh

@@ -55,7 +55,7 @@ class SkippedTestsTest {
                 set -euo pipefail
                 say() { echo "$*"; }
                 die() { say "$*"; exit 1; }
-                . src/main/sh/skips.sh
+                . ../scripts/skips.sh
                 check_skips "$ROOT/started"
                 """;
         ProcessBuilder builder = new ProcessBuilder("bash", "-c", script).redirectErrorStream(true);

@@ -5,7 +5,7 @@
 files_to_lint() {
   local file
   git -C "$ROOT" ls-files --cached --others --exclude-standard -- "$@" |
-    { grep -vxFf "$ROOT/local-stack/src/main/sh/lint-exempt.txt" || true; } |
+    { grep -vxFf "$ROOT/scripts/lint-exempt.txt" || true; } |
     while IFS= read -r file; do
       if [ -f "$ROOT/$file" ]; then printf '%s\n' "$file"; fi
     done

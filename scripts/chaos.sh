@@ -1,5 +1,5 @@
 # Sourced by ./penstock: a cluster of whole processes under faults.
-. "$ROOT/local-stack/src/main/sh/tools.sh"
+. "$ROOT/scripts/tools.sh"
 
 run_chaos() {
   local jar=$ROOT/data-plane/chaos/target/penstock-chaos.jar apart= server=

@@ -1,5 +1,5 @@
 # Sourced by ./penstock: measurements of whole processes against the reference server.
-. "$ROOT/local-stack/src/main/sh/tools.sh"
+. "$ROOT/scripts/tools.sh"
 
 run_bench() {
   if [ "${1:-}" = terraform ]; then bench_terraform; return; fi
@@ -18,7 +18,7 @@ run_bench() {
     exec "$JAVA_HOME/bin/java" -jar "$jar" --help
   fi
   if [ "$1" = sizes ]; then
-    . "$ROOT/local-stack/src/main/sh/move-in.sh"
+    . "$ROOT/scripts/move-in.sh"
     build_move_in
     set -- "$@" --move-in "$MOVE_IN_JAR"
   fi
@@ -44,7 +44,7 @@ bench_billing() {
 
 # How long an apply of 500 streams and a plan over them take, on a stack of its own.
 bench_terraform() {
-  . "$ROOT/local-stack/src/main/sh/suites.sh"
+  . "$ROOT/scripts/suites.sh"
   need_go; install_terraform
   on_a_stack 1 measure_terraform
 }
@@ -64,7 +64,7 @@ bench_console() {
       *) die "$usage" ;;
     esac
   done
-  . "$ROOT/local-stack/src/main/sh/suites.sh"
+  . "$ROOT/scripts/suites.sh"
   install_go_tools; install_browser; install_clients; build_all
   ulimit -n "$(ulimit -Hn)"
   (cd "$ROOT/local-stack/e2e" && PENSTOCK_BENCH_SCALE=$scale npx playwright test -c bench console.bench --grep "$only")
@@ -80,7 +80,7 @@ bench_restarts() {
     1:-h | 1:--help) say "$usage"; return ;;
     *) die "$usage" ;;
   esac
-  . "$ROOT/local-stack/src/main/sh/suites.sh"
+  . "$ROOT/scripts/suites.sh"
   install_browser; install_clients; build_all
   (cd "$ROOT/local-stack/e2e" && PENSTOCK_MEMORY=4GiB PENSTOCK_BENCH_SCALE=$scale npx playwright test -c bench restarts.bench)
 }
@@ -101,7 +101,7 @@ bench_tenants() {
   done
   [[ $sizes =~ ^[1-9][0-9]{1,5}(,[1-9][0-9]{1,5})*$ ]] || die "--accounts takes numbers from 10 to 999999, such as 1000,10000"
   [[ $seconds =~ ^[1-9][0-9]{1,3}$ ]] || die "--seconds takes a number from 10 to 9999"
-  . "$ROOT/local-stack/src/main/sh/suites.sh"
+  . "$ROOT/scripts/suites.sh"
   install_browser; install_clients; build_all
   ulimit -n "$(ulimit -Hn)"
   # Nodes and sampling are set as in production. One person makes all organisations, faster than the API lets a tenant.

@@ -33,7 +33,7 @@ run_terraform() {
     --home) home=${2:?--home needs a folder}; shift 2 ;;
   esac
   [ -e "$STACK_JAR" ] || die "nothing is built yet: run ./penstock up first."
-  . "$ROOT/local-stack/src/main/sh/tools.sh"
+  . "$ROOT/scripts/tools.sh"
   install_terraform
   build_provider
   write_cli_config "$home/terraform.tfrc"

@@ -1,8 +1,8 @@
 # Sourced by ./penstock: the test suites.
-. "$ROOT/local-stack/src/main/sh/tools.sh"
-. "$ROOT/local-stack/src/main/sh/terraform.sh"
-. "$ROOT/local-stack/src/main/sh/lint.sh"
-. "$ROOT/local-stack/src/main/sh/skips.sh"
+. "$ROOT/scripts/tools.sh"
+. "$ROOT/scripts/terraform.sh"
+. "$ROOT/scripts/lint.sh"
+. "$ROOT/scripts/skips.sh"
 
 SUITES="quick lint wire provider services faults console acceptance e2e chaos shots regions terraform deploy"
 
