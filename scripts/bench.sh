@@ -67,7 +67,7 @@ bench_console() {
   . "$ROOT/scripts/suites.sh"
   install_go_tools; install_browser; install_clients; build_all
   ulimit -n "$(ulimit -Hn)"
-  (cd "$ROOT/local-stack/e2e" && PENSTOCK_BENCH_SCALE=$scale npx playwright test -c bench console.bench --grep "$only")
+  (cd "$ROOT/tests/e2e" && PENSTOCK_BENCH_SCALE=$scale npx playwright test -c bench console.bench --grep "$only")
 }
 
 # A tenant's large stream while each node is stopped in turn. Needs about 25 GB in the temporary folder.
@@ -82,7 +82,7 @@ bench_restarts() {
   esac
   . "$ROOT/scripts/suites.sh"
   install_browser; install_clients; build_all
-  (cd "$ROOT/local-stack/e2e" && PENSTOCK_MEMORY=4GiB PENSTOCK_BENCH_SCALE=$scale npx playwright test -c bench restarts.bench)
+  (cd "$ROOT/tests/e2e" && PENSTOCK_MEMORY=4GiB PENSTOCK_BENCH_SCALE=$scale npx playwright test -c bench restarts.bench)
 }
 
 # One stack of three nodes, grown to each number of accounts in turn. A home that is named is kept, and a later run continues on it.
@@ -114,5 +114,5 @@ bench_tenants() {
     trap '"$ROOT/penstock" down --home "$PENSTOCK_E2E_HOME"' EXIT
     "$ROOT/penstock" up --home "$home" --ports random
   fi
-  (cd "$ROOT/local-stack/e2e" && PENSTOCK_BENCH_ACCOUNTS=$sizes PENSTOCK_BENCH_SECONDS=$seconds npx playwright test -c bench tenants.bench)
+  (cd "$ROOT/tests/e2e" && PENSTOCK_BENCH_ACCOUNTS=$sizes PENSTOCK_BENCH_SECONDS=$seconds npx playwright test -c bench tenants.bench)
 }

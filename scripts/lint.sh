@@ -22,7 +22,7 @@ suite_lint() {
   (cd "$ROOT" && files_to_lint '*.sh' | xargs -r -d '\n' shellcheck -x) || die "shellcheck found faults"
   run_prettier --check || die "not formatted: run ./penstock fmt"
   # The console's own files are linted by its `npm test`.
-  (cd "$ROOT/local-stack" && files_to_lint 'local-stack/e2e/*.ts' | sed 's|^local-stack/||' |
+  (cd "$ROOT/tests" && files_to_lint 'tests/e2e/*.ts' | sed 's|^tests/||' |
     xargs -r -d '\n' ../web-console/node_modules/.bin/eslint --max-warnings 0 --config ../web-console/eslint.config.js) ||
     die "ESLint found faults in the journeys"
   say "Shell and TypeScript files pass."

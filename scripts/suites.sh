@@ -31,7 +31,7 @@ Longer, on request:
   terraform the provider with Terraform 1.11 and 1.15, against the API document and against the real stack, with 500
             streams
   deploy    packages, chart, zones, keys, replicas, backup, TLS, upgrade and monitoring with the real tools; needs
-            root. deploy:NAME runs the part deploy/tests/NAME.sh alone
+            root. deploy:NAME runs the part tests/deploy/NAME.sh alone
 EOF
 }
 
@@ -157,29 +157,29 @@ suite_services() {
 
 suite_e2e() {
   install_go_tools; install_browser; install_clients; build_all
-  (cd "$ROOT/local-stack/e2e" && npm test)
+  (cd "$ROOT/tests/e2e" && npm test)
 }
 
 suite_regions() {
   install_go_tools; install_browser; install_clients; build_all
   (short_lived_nodes && mvn_run -Dquick -pl data-plane/server -Dtest.included.tags=regions -Dtest.excluded.tags= surefire:test)
-  (cd "$ROOT/local-stack/e2e" && npm run regions)
+  (cd "$ROOT/tests/e2e" && npm run regions)
 }
 
 suite_shots() {
   install_go_tools; install_browser; install_clients; build_all
-  (cd "$ROOT/local-stack/e2e" && npm run shots)
+  (cd "$ROOT/tests/e2e" && npm run shots)
 }
 
 # Arguments: the parts to run; default all. Each runs in a shell of its own.
 suite_deploy() {
   local part failed= code
-  . "$ROOT/deploy/tests/tools.sh"
-  [ $# -gt 0 ] || set -- $(cd "$ROOT/deploy/tests" && sed -n 's/^prove_\([a-z]*\)() .*/\1/p' ./*.sh)
+  . "$ROOT/tests/deploy/tools.sh"
+  [ $# -gt 0 ] || set -- $(cd "$ROOT/tests/deploy" && sed -n 's/^prove_\([a-z]*\)() .*/\1/p' ./*.sh)
   for part in "$@"; do
-    [ -f "$ROOT/deploy/tests/$part.sh" ] || die "the suite deploy has no part \"$part\""
+    [ -f "$ROOT/tests/deploy/$part.sh" ] || die "the suite deploy has no part \"$part\""
     set +e
-    (set -e; . "$ROOT/deploy/tests/$part.sh"; "prove_$part")
+    (set -e; . "$ROOT/tests/deploy/$part.sh"; "prove_$part")
     code=$?
     set -e
     [ "$code" -eq 0 ] || failed="$failed $part"

@@ -75,8 +75,8 @@ install_shellcheck() {
 # Client libraries of the end-to-end tests: JavaScript beside the browser driver, Python in an environment of its own.
 install_clients() {
   need_node
-  local e2e=$ROOT/local-stack/e2e
-  if newer "$e2e/node_modules/.stamp" local-stack/e2e/package-lock.json; then
+  local e2e=$ROOT/tests/e2e
+  if newer "$e2e/node_modules/.stamp" tests/e2e/package-lock.json; then
     say "Installing the browser driver and the JavaScript client …"
     (cd "$e2e" && npm ci --no-audit --no-fund --silent >&2 && touch node_modules/.stamp)
   fi

@@ -12,7 +12,7 @@ PARTS="archive broker images provider chart bom"
 # shellcheck source=/dev/null
 {
   . "$ROOT/scripts/tools.sh"
-  . "$ROOT/deploy/tests/tools.sh"
+  . "$ROOT/tests/deploy/tools.sh"
 }
 # shellcheck source=deploy/packaging/tree.sh
 . "$PACKAGING/tree.sh"

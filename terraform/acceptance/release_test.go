@@ -20,7 +20,7 @@ import (
 
 func released(t *testing.T, release, name string) []byte {
 	t.Helper()
-	content, err := os.ReadFile(filepath.Join("..", "..", "fixtures", release, name))
+	content, err := os.ReadFile(filepath.Join("..", "..", "tests", "releases", release, name))
 	if err == nil && strings.HasSuffix(name, ".gz") {
 		var unzipped *gzip.Reader
 		if unzipped, err = gzip.NewReader(bytes.NewReader(content)); err == nil {

@@ -27,7 +27,7 @@ import java.util.function.UnaryOperator;
 /** A stack on random ports whose services a test starts one by one. */
 final class TestingStack implements AutoCloseable {
     static final Path CHECKOUT = Path.of("").toAbsolutePath().getParent();
-    static final Path FIXTURES = CHECKOUT.resolve("fixtures");
+    static final Path FIXTURES = CHECKOUT.resolve("tests/releases");
     static final String FIRST_RELEASE = "096f7c5";
     static final String LAST_RELEASE = "8a3009f";
     static final ObjectMapper JSON = new ObjectMapper();

@@ -20,7 +20,7 @@ class ReleasedApiTest {
 
     private static JsonNode released(String release) throws IOException {
         try (InputStream in =
-                new GZIPInputStream(Files.newInputStream(Path.of("../fixtures", release, "openapi.json.gz")))) {
+                new GZIPInputStream(Files.newInputStream(Path.of("../tests/releases", release, "openapi.json.gz")))) {
             return JSON.readTree(in);
         }
     }

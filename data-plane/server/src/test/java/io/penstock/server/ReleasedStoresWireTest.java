@@ -33,7 +33,7 @@ class ReleasedStoresWireTest {
     private static final String FIRST_RELEASE = "096f7c5";
     static final List<String> RELEASES = List.of(FIRST_RELEASE, "8a3009f");
     static final List<String> WITH_REGIONS = RELEASES.subList(1, RELEASES.size());
-    private static final Path FIXTURES = Path.of("../../fixtures").toAbsolutePath();
+    private static final Path FIXTURES = Path.of("../../tests/releases").toAbsolutePath();
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration ATTEMPT = Duration.ofSeconds(5);
 
@@ -211,7 +211,7 @@ class ReleasedStoresWireTest {
         });
     }
 
-    /** ORDERS ends at 8, and its consumer `worker` has 2 and 4 pending: see fixtures/make/stores.sh. */
+    /** ORDERS ends at 8, and its consumer `worker` has 2 and 4 pending: see tests/releases/make/stores.sh. */
     private static void assertWorkGoesOn(Connection client) {
         assertThat(publish(client, "id1")).as("an id from a segment").isEqualTo(1);
         assertThat(publish(client, "id8")).as("an id from the journal").isEqualTo(8);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReleasedBackupTest {
     @Test
     void decryptsAndVerifiesEveryPart(@TempDir Path folder) throws Exception {
-        String archive = "../../fixtures/8a3009f/service-backup-test-keys.tar.gz";
+        String archive = "../../tests/releases/8a3009f/service-backup-test-keys.tar.gz";
         assertThat(new ProcessBuilder("tar", "-xzf", archive, "-C", folder.toString())
                         .start()
                         .waitFor())

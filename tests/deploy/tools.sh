@@ -24,13 +24,13 @@ debian_tool() {
   { apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -q -y --no-install-recommends "$2"; } >&2
 }
 
-# Runs local-stack/e2e/deploy/$1.proof.ts, which starts what it needs. Further arguments go to Playwright.
+# Runs tests/e2e/deploy/$1.proof.ts, which starts what it needs. Further arguments go to Playwright.
 playwright_proof() {
   local name=$1
   shift
   install_go_tools
   install_browser
   install_clients
-  (cd "$ROOT/local-stack/e2e" &&
+  (cd "$ROOT/tests/e2e" &&
     node_modules/.bin/playwright test --config deploy/playwright.config.ts --output "test-results/$name" "/$name.proof.ts" "$@")
 }

@@ -40,7 +40,7 @@ export type Language = 'java' | 'javascript' | 'go' | 'python';
 
 /** A program with the client library of that language: publish, subscribe, queue group, request and reply. */
 export async function client(language: Language, url: string, creds: string, prefix: string): Promise<{ received: string; answered: string; worked: number }> {
-  const clients = join(root, 'local-stack', 'e2e', 'clients');
+  const clients = join(root, 'tests', 'e2e', 'clients');
   const programs: Record<Language, [string, string[], string]> = {
     java: [
       process.env.JAVA_HOME ? join(process.env.JAVA_HOME, 'bin', 'java') : 'java',

@@ -54,7 +54,7 @@ kubernetes_proof() {
   open_namespaces "$home"
   # shellcheck disable=SC2064 # the folder is known now, and no longer when the shell ends
   [ -n "${PENSTOCK_KUBERNETES_HOME:-}" ] || trap "[ ! -e '$home/holder.pid' ] || close_namespaces '$home'" EXIT
-  (cd "$ROOT/local-stack/e2e" && in_namespaces "$home" env PENSTOCK_KUBERNETES_HOME="$home" KUBECONFIG="$home/kubeconfig" \
+  (cd "$ROOT/tests/e2e" && in_namespaces "$home" env PENSTOCK_KUBERNETES_HOME="$home" KUBECONFIG="$home/kubeconfig" \
     NODE_EXTRA_CA_CERTS="$home/ca.crt" SSL_CERT_FILE="$home/ca.crt" node_modules/.bin/playwright test \
     --config deploy/playwright.config.ts --output "test-results/$1" --grep "${PENSTOCK_PROOF_GREP:-.}" "/$1.proof.ts") || code=1
   [ "$code" -eq 0 ] || die "the proof $1 failed; the logs are in $home/logs"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Sourced by ./penstock: the Helm chart against a real API server, controller manager and scheduler. No container runs.
-# shellcheck source=deploy/tests/kubernetes.sh
-. "$ROOT/deploy/tests/kubernetes.sh"
+# shellcheck source=tests/deploy/kubernetes.sh
+. "$ROOT/tests/deploy/kubernetes.sh"
 
 prove_chart() {
   install_kubernetes

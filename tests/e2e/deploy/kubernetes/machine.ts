@@ -1,4 +1,4 @@
-// Commands, daemons and certificates in the namespaces that deploy/tests/kubernetes.sh makes.
+// Commands, daemons and certificates in the namespaces that tests/deploy/kubernetes.sh makes.
 import { execFileSync, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';

@@ -7,6 +7,6 @@ import { home, penstock, root } from './stack.ts';
 export default function stopStack(): void {
   if (process.env.PENSTOCK_E2E_HOME) return;
   execFileSync(penstock, ['down', '--home', home()], { stdio: 'inherit' });
-  cpSync(join(home(), 'logs'), join(root, 'local-stack', 'e2e', 'test-results', 'logs'), { recursive: true });
+  cpSync(join(home(), 'logs'), join(root, 'tests', 'e2e', 'test-results', 'logs'), { recursive: true });
   if (!process.env.PENSTOCK_E2E_KEEP) rmSync(home(), { recursive: true, force: true });
 }

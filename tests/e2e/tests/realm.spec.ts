@@ -21,7 +21,7 @@ function apply(realm: string): string {
 
 test("realm apply upgrades the first release's realm, keeps its people and policy, and can be repeated", async () => {
   const realm = `released-${Date.now().toString(36)}`;
-  const released = readFileSync(join(root, 'fixtures/096f7c5/realm.json'), 'utf8')
+  const released = readFileSync(join(root, 'tests/releases/096f7c5/realm.json'), 'utf8')
     .replaceAll('${PENSTOCK_PUBLIC_URL}', 'https://old.example')
     .replace(/\$\{PENSTOCK_\w+_SECRET}/g, 'old');
   await keycloakAdmin('POST', '/realms', { ...(JSON.parse(released) as object), realm, failureFactor: 3 });

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Sourced by ./penstock: the chart's pods under runc in three zones behind HAProxy, and the loss of one zone.
-# shellcheck source=deploy/tests/kubernetes.sh
-. "$ROOT/deploy/tests/kubernetes.sh"
+# shellcheck source=tests/deploy/kubernetes.sh
+. "$ROOT/tests/deploy/kubernetes.sh"
 
 # PENSTOCK_IMAGES names a folder with the images, which are otherwise packaged first.
 prove_zones() {
