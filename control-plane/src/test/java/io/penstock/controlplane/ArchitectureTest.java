@@ -19,40 +19,8 @@ class ArchitectureTest {
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages(ROOT);
 
-    /** Lowest first: request handling, clients of other services, an organisation's data, its features, people and sign-up. */
-    private static final List<List<String>> LAYERS = List.of(
-            List.of("problem", "tenancy", "web", "task", "audit", "mail", "console"),
-            List.of("accountservice", "billing", "region", "broker", "command"),
-            List.of("org", "plan", "group", "account", "project", "operation"),
-            List.of(
-                    "access",
-                    "sharing",
-                    "reconcile",
-                    "credential",
-                    "stream",
-                    "consumer",
-                    "deadletter",
-                    "schedule",
-                    "snapshot",
-                    "counter",
-                    "kv",
-                    "object",
-                    "cluster",
-                    "accountapi",
-                    "billingapi",
-                    "staff",
-                    "onboarding",
-                    "connection",
-                    "edge",
-                    "failover",
-                    "message",
-                    "sample",
-                    "history",
-                    "summary",
-                    "advisor",
-                    "alert",
-                    "webhook"),
-            List.of("bootstrap", "secondfactor", "sso", "identity", "signup", "gate"));
+    /** The areas, lowest first. Each may use those before it. */
+    private static final List<String> LAYERS = List.of("platform", "clients", "tenants", "streams", "provisioning", "activity", "delivery", "recovery", "commerce", "monitoring", "people");
 
     @Test
     void noPackageUsesAHigherLayer() {
@@ -69,7 +37,7 @@ class ArchitectureTest {
 
     @Test
     void everyPackageBelongsToALayer() {
-        assertThat(CLASSES.stream().map(JavaClass::getPackageName).distinct())
+        assertThat(CLASSES.stream().map(type -> type.getPackageName().replaceFirst("\\w+$", ".")).distinct())
                 .containsExactlyInAnyOrder(packages(0, LAYERS.size()));
     }
 
@@ -89,8 +57,7 @@ class ArchitectureTest {
 
     private static String[] packages(int fromLayer, int toLayer) {
         return LAYERS.subList(fromLayer, toLayer).stream()
-                .flatMap(List::stream)
-                .map(name -> ROOT + "." + name)
+                .map(name -> ROOT + "." + name + "..")
                 .toArray(String[]::new);
     }
 }

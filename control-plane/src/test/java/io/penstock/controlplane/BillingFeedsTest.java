@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.plan.DirectoryFeed;
-import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.tenants.plan.DirectoryFeed;
 import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;

@@ -2,7 +2,7 @@ package io.penstock.controlplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.controlplane.plan.DirectoryFeed;
+import io.penstock.controlplane.tenants.plan.DirectoryFeed;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.BillingSamples;

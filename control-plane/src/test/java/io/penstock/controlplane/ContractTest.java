@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.web.Public;
+import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.controlplane.platform.web.Self;
+import io.penstock.controlplane.platform.web.Staff;
 import io.penstock.controlplane.testing.Contract;
 import io.penstock.controlplane.testing.QuickProfile;
-import io.penstock.controlplane.web.Public;
-import io.penstock.controlplane.web.Requires;
-import io.penstock.controlplane.web.Self;
-import io.penstock.controlplane.web.Staff;
 import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;

@@ -3,7 +3,7 @@ package io.penstock.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.controlplane.identity.UserDirectory;
+import io.penstock.controlplane.people.identity.UserDirectory;
 import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.Browser;
 import io.penstock.controlplane.testing.KeycloakProfile;

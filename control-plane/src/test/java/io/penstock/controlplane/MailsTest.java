@@ -2,7 +2,7 @@ package io.penstock.controlplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.controlplane.mail.Mails;
+import io.penstock.controlplane.platform.mail.Mails;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.quarkus.mailer.SentMail;
 import io.quarkus.test.junit.QuarkusTest;

@@ -3,8 +3,8 @@ package io.penstock.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.billingapi.UseReports;
-import io.penstock.controlplane.task.DueTasks;
+import io.penstock.controlplane.commerce.billingapi.UseReports;
+import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.BillingSamples;
 import io.penstock.controlplane.testing.PostgresResource;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.penstock.controlplane.account.AccountLimits;
-import io.penstock.controlplane.accountservice.AccountService;
+import io.penstock.controlplane.clients.accountservice.AccountService;
+import io.penstock.controlplane.tenants.account.AccountLimits;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.PostgresResource;

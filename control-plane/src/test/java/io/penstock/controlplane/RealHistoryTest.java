@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nats.client.Subscription;
-import io.penstock.controlplane.accountservice.AccountService;
-import io.penstock.controlplane.history.Sampler;
-import io.penstock.controlplane.history.Samples;
-import io.penstock.controlplane.sample.AccountSummary;
-import io.penstock.controlplane.sample.Traffic;
+import io.penstock.controlplane.activity.sample.AccountSummary;
+import io.penstock.controlplane.activity.sample.Traffic;
+import io.penstock.controlplane.clients.accountservice.AccountService;
+import io.penstock.controlplane.monitoring.history.Sampler;
+import io.penstock.controlplane.monitoring.history.Samples;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Await;

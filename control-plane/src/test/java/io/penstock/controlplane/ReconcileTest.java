@@ -3,14 +3,14 @@ package io.penstock.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.controlplane.accountservice.AccountService.LedgerEntry;
+import io.penstock.controlplane.clients.accountservice.AccountService.LedgerEntry;
+import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
 import io.penstock.controlplane.testing.TestingAccountService;
-import io.penstock.controlplane.web.SubjectPatterns;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.time.Duration;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.controlplane.accountservice.AccountService;
-import io.penstock.controlplane.billing.Billing;
+import io.penstock.controlplane.clients.accountservice.AccountService;
+import io.penstock.controlplane.clients.billing.Billing;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.BillingSamples;

@@ -2,10 +2,10 @@ package io.penstock.controlplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.controlplane.accountservice.AccountService;
-import io.penstock.controlplane.broker.MetadataFlag;
-import io.penstock.controlplane.task.DueTasks;
-import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.clients.accountservice.AccountService;
+import io.penstock.controlplane.clients.broker.MetadataFlag;
+import io.penstock.controlplane.platform.task.DueTasks;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.QuickProfile;

@@ -3,7 +3,7 @@ package io.penstock.controlplane.testing;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.billing.Billing;
+import io.penstock.controlplane.clients.billing.Billing;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;

@@ -15,7 +15,7 @@ public class KeycloakProfile extends QuickProfile {
         Map<String, String> config = new HashMap<>(super.getConfigOverrides());
         config.put("quarkus.oidc.tenant-enabled", "true");
         // A machine that builds beside it makes the identity provider slow, and that is not what is tested.
-        config.put("io.penstock.controlplane.identity.KeycloakDirectory/Timeout/value", "60000");
+        config.put("io.penstock.controlplane.people.identity.KeycloakDirectory/Timeout/value", "60000");
         // Longer than tokens live: each call renews them, as one does every five minutes.
         config.put("quarkus.oidc.token.refresh-token-time-skew", "10M");
         config.put("penstock.keycloak.console-secret-alternate", CONSOLE_ALTERNATE);

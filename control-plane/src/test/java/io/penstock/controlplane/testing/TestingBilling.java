@@ -1,7 +1,7 @@
 package io.penstock.controlplane.testing;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.penstock.controlplane.billing.Billing;
+import io.penstock.controlplane.clients.billing.Billing;
 import io.quarkus.arc.Unremovable;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Alternative;

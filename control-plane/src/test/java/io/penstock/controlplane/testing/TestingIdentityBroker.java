@@ -1,9 +1,9 @@
 package io.penstock.controlplane.testing;
 
-import io.penstock.controlplane.problem.ErrorCode;
-import io.penstock.controlplane.problem.ProblemException;
-import io.penstock.controlplane.sso.IdentityBroker;
-import io.penstock.controlplane.sso.Provider;
+import io.penstock.controlplane.people.sso.IdentityBroker;
+import io.penstock.controlplane.people.sso.Provider;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
 import io.quarkus.arc.Unremovable;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.inject.Singleton;

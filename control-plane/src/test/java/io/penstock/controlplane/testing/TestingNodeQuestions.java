@@ -2,7 +2,7 @@ package io.penstock.controlplane.testing;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.connection.NodeQuestions;
+import io.penstock.controlplane.activity.connection.NodeQuestions;
 import io.quarkus.arc.Unremovable;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Alternative;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.billing.Billing;
+import io.penstock.controlplane.clients.billing.Billing;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;

@@ -1,0 +1,160 @@
+package io.penstock.controlplane.activity.connection;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.activity.connection.NodeQuestions.Operation;
+import io.penstock.controlplane.activity.connection.NodeQuestions.Row;
+import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.platform.audit.BrokerAudit;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.controlplane.platform.web.Paging;
+import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.controlplane.provisioning.credential.UserKeys;
+import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.UriInfo;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+
+/** Who is connected to an account, and who was disconnected or refused. */
+@Path("/v1")
+@Produces("application/json")
+@RunOnVirtualThread
+public class ConnectionResource {
+    private static final String ID = "[a-z0-9]{1,56}-[0-9]{1,19}";
+
+    private final AccountAccess access;
+    private final NodeQuestions nodes;
+    private final UserKeys keys;
+    private final Paging paging;
+    private final BrokerAudit audit;
+
+    ConnectionResource(AccountAccess access, NodeQuestions nodes, UserKeys keys, Paging paging, BrokerAudit audit) {
+        this.access = access;
+        this.nodes = nodes;
+        this.keys = keys;
+        this.paging = paging;
+        this.audit = audit;
+    }
+
+    /** A page that was merged from the nodes' parts; {@code missing} names those that did not answer. */
+    public record Merged<T>(List<T> data, Paging.Links page, long total, List<String> missing) {}
+
+    @GET
+    @Requires(Permission.CREDENTIALS_READ)
+    @Path("/accounts/{account}/connections")
+    public Merged<ConnectionViews.Connection> list(@PathParam("account") String account, @Context UriInfo uri) {
+        return merged(account, uri, Operation.LIST, ConnectionQuery::connections, ConnectionViews::connection);
+    }
+
+    @GET
+    @Requires(Permission.CREDENTIALS_READ)
+    @Path("/accounts/{account}/connection-events")
+    public Merged<ConnectionViews.Event> events(@PathParam("account") String account, @Context UriInfo uri) {
+        return merged(account, uri, Operation.EVENTS, ConnectionQuery::events, ConnectionViews::event);
+    }
+
+    private <T> Merged<T> merged(
+            String account,
+            UriInfo uri,
+            Operation operation,
+            BiFunction<ConnectionQuery, Window, ObjectNode> toQuestion,
+            BiFunction<Row, UserKeys.Owners, T> view) {
+        Window window = paging.window(uri);
+        ConnectionQuery query = new ConnectionQuery(uri.getQueryParameters());
+        ObjectNode question = toQuestion.apply(query, window);
+        access.require(
+                        account,
+                        Permission.CREDENTIALS_READ,
+                        (_, _) -> query.credential().map(id -> keys.keys(account, id)))
+                .ifPresent(found -> found.forEach(question.putArray("users")::add));
+        NodeQuestions.Answers answers = nodes.ask(account, operation, question);
+        Paging.Page<Row> page =
+                paging.page(window, answers.rows(question.path("descending").asBoolean()), Row::key, row -> row);
+        UserKeys.Owners owners = owners(account, page.data());
+        return new Merged<>(
+                page.data().stream().map(row -> view.apply(row, owners)).toList(),
+                page.page(),
+                answers.total(),
+                answers.missing());
+    }
+
+    @GET
+    @Requires(Permission.CREDENTIALS_READ)
+    @Path("/accounts/{account}/connections/{connection}")
+    public ConnectionViews.Detail get(@PathParam("account") String account, @PathParam("connection") String id) {
+        access.require(account, Permission.CREDENTIALS_READ);
+        Row row = one(account, id, Operation.GET);
+        return ConnectionViews.detail(row, owners(account, List.of(row)));
+    }
+
+    @DELETE
+    @Requires(Permission.CREDENTIALS_WRITE)
+    @Path("/accounts/{account}/connections/{connection}")
+    public Response kick(
+            @PathParam("account") String account,
+            @PathParam("connection") String id,
+            @QueryParam("dry_run") boolean dryRun) {
+        access.require(account, Permission.CREDENTIALS_WRITE);
+        Row row = one(account, id, Operation.GET);
+        if (dryRun) {
+            return Response.ok(DryRuns.action(
+                            Map.of("connections", 1L), "The client can connect again while its credential is valid."))
+                    .build();
+        }
+        audit.around(
+                account,
+                "connection.kicked",
+                "/v1/accounts/" + account + "/connections/" + id,
+                Map.of(
+                        "user",
+                        printable(row.text("user_name")),
+                        "client",
+                        printable(row.text("name")),
+                        "ip",
+                        row.text("ip")),
+                () -> one(account, id, Operation.KICK).fields());
+        return Response.noContent().build();
+    }
+
+    /** A client chooses its name, and must not be able to make the audit event fail with it. */
+    private static String printable(String text) {
+        return text.replaceAll("[\\p{Cc}\\p{Cs}]", "?");
+    }
+
+    private Row one(String account, String id, Operation operation) {
+        if (!id.matches(ID)) {
+            throw ProblemException.notFound();
+        }
+        NodeQuestions.Answers answers = nodes.ask(
+                account, operation, JsonNodeFactory.instance.objectNode().put("id", id));
+        return answers.parts().stream()
+                .map(part -> new Row(part, part.data()))
+                .findFirst()
+                .orElseThrow(() -> answers.missing().isEmpty()
+                        ? ProblemException.of(
+                                ErrorCode.NOT_FOUND, "The account has no such connection. It may have ended.")
+                        : ProblemException.of(
+                                ErrorCode.UNAVAILABLE,
+                                "The connection may be on " + String.join(", ", answers.missing())
+                                        + ", from which no answer came."));
+    }
+
+    private UserKeys.Owners owners(String account, List<Row> rows) {
+        List<String> shown =
+                rows.stream().map(row -> row.text("user_key")).distinct().toList();
+        return access.require(account, Permission.CREDENTIALS_READ, (_, _) -> keys.owners(account, shown));
+    }
+}

@@ -1,0 +1,42 @@
+package io.penstock.controlplane.activity.sample;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The cumulative counters of a stream or consumer.
+ *
+ * @param messages a stream's last sequence, or a consumer's deliveries
+ * @param countedSince when the leader began to count acks and redeliveries; null when they were not read
+ */
+public record Counters(Instant created, long messages, Instant countedSince, long acks, long redeliveries) {
+
+    /** By {@link SeriesKey#text}. */
+    static Map<String, Counters> of(Sample sample) {
+        Map<String, Counters> all = new HashMap<>();
+        for (StreamSample stream : sample.streams()) {
+            if (stream.hasState()) {
+                long last = stream.info().at("/state/last_seq").asLong();
+                all.put(stream.name(), new Counters(created(stream.info()), last, null, 0, 0));
+            }
+            for (ConsumerSample consumer : stream.consumers()) {
+                JsonNode status = consumer.status();
+                all.put(
+                        new SeriesKey(stream.name(), consumer.name()).text(),
+                        new Counters(
+                                created(consumer.info()),
+                                consumer.info().at("/delivered/consumer_seq").asLong(),
+                                BrokerTimes.of(status.path("counted_since")).orElse(null),
+                                status.path("acks").asLong(),
+                                status.path("redeliveries").asLong()));
+            }
+        }
+        return all;
+    }
+
+    private static Instant created(JsonNode info) {
+        return BrokerTimes.of(info.path("created")).orElse(Instant.EPOCH);
+    }
+}

@@ -1,0 +1,205 @@
+package io.penstock.controlplane.clients.accountservice;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.claims.RateLimits;
+import java.time.Instant;
+import java.util.List;
+
+/**
+ * account-service, the only holder of signing keys, as the control plane sees it. Each call says who wants it and why. Calls
+ * block. Failures are `ProblemException`s, or what the circuit breaker throws.
+ */
+public interface AccountService {
+    /** Who asks, for what action, in which request: goes into the signed statement and account-service's own log. */
+    record Reason(String principal, String action, String requestId) {}
+
+    /** Desired state of an account; `limits` as account-service names them. */
+    record AccountSpec(
+            long generation,
+            String name,
+            JsonNode limits,
+            RateLimits rateLimits,
+            JsonNode defaultPermissions,
+            JsonNode exports,
+            JsonNode imports,
+            JsonNode mappings,
+            List<String> tags,
+            String state) {
+        public AccountSpec {
+            rateLimits = nullIfUnlimited(rateLimits);
+        }
+    }
+
+    /** Where an account or a group stands. `syncState` is syncing, synced or failed. */
+    record AccountStatus(
+            String accountId, String publicKey, long observedGeneration, String syncState, String lastError) {}
+
+    /** Desired state of a signing-key group. */
+    record GroupSpec(String role, String description, JsonNode template) {}
+
+    /** The group's current key. */
+    record GroupStatus(String groupId, String publicKey, Long version, String syncState) {}
+
+    /** A revocation in force: tokens of the key issued until `before` are void. */
+    record Revocation(String userPublicKey, Instant before, String reason, Instant createdAt) {}
+
+    /** Leave to import; `notBefore` is a unix second the token must not be older than, `expiresAt` may be null. */
+    record ActivationCommand(
+            String importerPublicKey, String subject, String type, long notBefore, Instant expiresAt) {}
+
+    /** What to issue. Without `publicKey` a key is made there and its seed comes back once. */
+    record IssueCommand(
+            String userId,
+            String issuanceId,
+            String name,
+            String publicKey,
+            List<String> tags,
+            RateLimits rateLimits,
+            long ttlSeconds,
+            String channel,
+            String issuedBy) {
+        public IssueCommand {
+            rateLimits = nullIfUnlimited(rateLimits);
+        }
+    }
+
+    /** The JWT; `creds` holds a seed or is null. */
+    record Issued(String userPublicKey, String jti, String jwt, String creds, Instant issuedAt, Instant expiresAt) {
+        @Override
+        public String toString() {
+            return "Issued[" + userPublicKey + ", " + jti + "]";
+        }
+    }
+
+    /** A user of the tenant's account for our own JetStream calls; in memory only. */
+    record ManagementCredential(String jwt, String seed, Instant expiresAt) {
+        @Override
+        public String toString() {
+            return "ManagementCredential[until " + expiresAt + "]";
+        }
+    }
+
+    /** What the ledger knows of an issuance. The client fields may be null. */
+    record LedgerEntry(
+            String issuanceId,
+            Instant firstConnected,
+            Instant lastConnected,
+            String clientLang,
+            String clientVersion,
+            String clientIp) {
+        public LedgerEntry {
+            clientLang = nullIfEmpty(clientLang);
+            clientVersion = nullIfEmpty(clientVersion);
+            clientIp = nullIfEmpty(clientIp);
+        }
+
+        private static String nullIfEmpty(String text) {
+            return "".equals(text) ? null : text;
+        }
+    }
+
+    /**
+     * A change of a stream or consumer that a NATS client asked for. Texts that do not apply are empty.
+     *
+     * @param action such as `stream.delete`; `dropped` stands for `dropped` changes above the account's bound
+     * @param user public key of the client's credential
+     * @param errorCode the JetStream error of a refused request, otherwise 0
+     */
+    record ClientChange(
+            String accountId,
+            String id,
+            Instant time,
+            String action,
+            String stream,
+            String consumer,
+            String user,
+            String userName,
+            String host,
+            String clientName,
+            int errorCode,
+            String error,
+            long dropped) {
+        ClientChange inAccount(String account) {
+            return new ClientChange(
+                    account,
+                    id,
+                    time,
+                    action,
+                    stream,
+                    consumer,
+                    user,
+                    userName,
+                    host,
+                    clientName,
+                    errorCode,
+                    error,
+                    dropped);
+        }
+    }
+
+    /** With {@code groupsFollow}, a new account's first push waits for its first group. */
+    AccountStatus putAccount(Reason why, String accountId, AccountSpec spec, boolean groupsFollow);
+
+    AccountStatus getAccount(Reason why, String accountId);
+
+    GroupStatus putGroup(Reason why, String accountId, String groupId, GroupSpec spec);
+
+    /** Starts the deletion for good; nothing happens when it is deleted. */
+    void deleteAccount(Reason why, String accountId);
+
+    /** Makes a new key and keeps the previous one for a while. */
+    GroupStatus rotateGroup(Reason why, String accountId, String groupId, long keepPreviousSeconds);
+
+    void deleteGroup(Reason why, String accountId, String groupId);
+
+    Issued issue(Reason why, String accountId, String groupId, IssueCommand command);
+
+    /** Voids what was issued to the key until `before`, or until now when it is null; returns until when in truth. */
+    Instant revoke(Reason why, String accountId, String userPublicKey, String reason, Instant before);
+
+    /** Takes a revocation back; nothing happens when there is none. */
+    void liftRevocation(Reason why, String accountId, String userPublicKey);
+
+    /** Those in force, in order of keys. */
+    List<Revocation> revocations(Reason why, String accountId);
+
+    /** An activation token. */
+    String activate(Reason why, String accountId, ActivationCommand command);
+
+    ManagementCredential managementCredential(Reason why, String accountId, int ttlSeconds);
+
+    List<LedgerEntry> ledger(Reason why, String accountId);
+
+    /** The oldest changes of all accounts; each comes again until it is acknowledged. */
+    List<ClientChange> clientChanges(Reason why);
+
+    void acknowledgeClientChanges(Reason why, List<String> ids);
+
+    /** The ids of the accounts to which a client connected at or after this time. */
+    ConnectedAccounts connectedAccounts(Reason why, Instant since);
+
+    /** @param coversTraffic whether the list also has every account whose clients sent or received a message, or left */
+    record ConnectedAccounts(List<String> accountIds, boolean coversTraffic) {}
+
+    /** A region as account-service sees it, with the accounts whose latest claims it has not confirmed. */
+    record RegionStatus(String name, boolean connected, int nodes, List<String> accountsBehind) {}
+
+    List<RegionStatus> regions(Reason why);
+
+    /** The capacity and use of each node that answers. */
+    List<JsonNode> nodes(Reason why);
+
+    /** The balancer's plan in each region. */
+    JsonNode clusters(Reason why);
+
+    /** A request to a region's balancer; {@code node} is empty unless the action concerns a drain. */
+    record ClusterCommand(String region, String action, String node) {}
+
+    /** Returns the region with its plan. */
+    JsonNode changeCluster(Reason why, ClusterCommand command);
+
+    /** No rates are sent as no field, so an account from before rates existed keeps the content of its generation. */
+    private static RateLimits nullIfUnlimited(RateLimits limits) {
+        return limits == null || limits.unlimited() ? null : limits;
+    }
+}

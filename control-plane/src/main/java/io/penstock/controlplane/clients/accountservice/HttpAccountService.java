@@ -1,0 +1,270 @@
+package io.penstock.controlplane.clients.accountservice;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.accountservice.AccountServiceApi.Acknowledgement;
+import io.penstock.controlplane.clients.accountservice.AccountServiceApi.ActivationRequest;
+import io.penstock.controlplane.clients.accountservice.AccountServiceApi.CredentialRequest;
+import io.penstock.controlplane.clients.accountservice.AccountServiceApi.LedgerPage;
+import io.penstock.controlplane.clients.accountservice.AccountServiceApi.RevokeRequest;
+import io.penstock.controlplane.clients.accountservice.AccountServiceApi.Rotation;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.statement.StatementSecret;
+import io.penstock.support.tls.OutgoingTls;
+import io.quarkus.rest.client.reactive.QuarkusRestClientBuilder;
+import io.smallrye.mutiny.Uni;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.core.MultivaluedMap;
+import jakarta.ws.rs.core.Response;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.eclipse.microprofile.faulttolerance.CircuitBreaker;
+import org.eclipse.microprofile.rest.client.ext.ResponseExceptionMapper;
+import org.jboss.logging.Logger;
+import org.jboss.resteasy.reactive.client.api.QuarkusRestClientProperties;
+
+/** account-service over HTTP. The breaker opens when it fails half of ten calls, and lets one through after five seconds. */
+@ApplicationScoped
+@CircuitBreaker(requestVolumeThreshold = 10, failureRatio = 0.5, delay = 5000, skipOn = ProblemException.class)
+public class HttpAccountService implements AccountService {
+    private static final Logger LOG = Logger.getLogger(HttpAccountService.class);
+    private static final String SECRET = "penstock.statement.secret";
+
+    /** Pages of the ledger that are read, newest first; a page has 100 entries. */
+    private static final int MOST_LEDGER_PAGES = 20;
+
+    private final AccountServiceApi api;
+    private final Duration timeout;
+
+    @Inject
+    HttpAccountService(
+            @ConfigProperty(name = "penstock.account-service.url") URI url,
+            @ConfigProperty(name = SECRET) String secret,
+            OutgoingTls tls,
+            Clock clock) {
+        this(url, secret, tls, clock, Duration.ofSeconds(8));
+    }
+
+    HttpAccountService(URI url, String secret, OutgoingTls tls, Clock clock, Duration timeout) {
+        this.timeout = timeout;
+        QuarkusRestClientBuilder builder = QuarkusRestClientBuilder.newBuilder();
+        InternalTls.of(url, tls).ifPresent(trust -> builder.tlsConfiguration(trust.forTypedClient()));
+        this.api = builder.baseUri(url.resolve("/"))
+                .connectTimeout(InternalCalls.CONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .property(QuarkusRestClientProperties.CONNECTION_POOL_SIZE, InternalCalls.MAX_CONNECTIONS)
+                .property(QuarkusRestClientProperties.CONNECTION_TTL, InternalCalls.IDLE_SECONDS)
+                .disableDefaultMapper(true)
+                .register(new StatementFilter(StatementSecret.parse(SECRET, secret), clock))
+                .register(new RefusalMapper())
+                .build(AccountServiceApi.class);
+    }
+
+    @Override
+    public AccountStatus putAccount(Reason why, String accountId, AccountSpec spec, boolean groupsFollow) {
+        return await(why, api.putAccount(why, accountId, groupsFollow, spec));
+    }
+
+    @Override
+    public AccountStatus getAccount(Reason why, String accountId) {
+        return await(why, api.getAccount(why, accountId));
+    }
+
+    @Override
+    public GroupStatus putGroup(Reason why, String accountId, String groupId, GroupSpec spec) {
+        return await(why, api.putGroup(why, accountId, groupId, spec));
+    }
+
+    @Override
+    public GroupStatus rotateGroup(Reason why, String accountId, String groupId, long keepPreviousSeconds) {
+        return await(why, api.rotateGroup(why, accountId, groupId, new Rotation(keepPreviousSeconds)));
+    }
+
+    @Override
+    public void deleteAccount(Reason why, String accountId) {
+        await(why, api.deleteAccount(why, accountId));
+    }
+
+    @Override
+    public void deleteGroup(Reason why, String accountId, String groupId) {
+        await(why, api.deleteGroup(why, accountId, groupId));
+    }
+
+    @Override
+    public Issued issue(Reason why, String accountId, String groupId, IssueCommand command) {
+        return await(why, api.issue(why, accountId, groupId, command));
+    }
+
+    @Override
+    public Instant revoke(Reason why, String accountId, String userPublicKey, String reason, Instant before) {
+        RevokeRequest request =
+                new RevokeRequest(userPublicKey, Objects.requireNonNullElse(reason, ""), seconds(before));
+        return Instant.ofEpochSecond(
+                await(why, api.revoke(why, accountId, request)).revokedAt());
+    }
+
+    @Override
+    public void liftRevocation(Reason why, String accountId, String userPublicKey) {
+        boolean there = revocations(why, accountId).stream()
+                .anyMatch(one -> one.userPublicKey().equals(userPublicKey));
+        if (there) {
+            await(why, api.liftRevocation(why, accountId, userPublicKey));
+        }
+    }
+
+    @Override
+    public List<Revocation> revocations(Reason why, String accountId) {
+        return await(why, api.revocations(why, accountId)).revocations().stream()
+                .map(row -> new Revocation(
+                        row.userPublicKey(),
+                        Instant.ofEpochSecond(row.revokedAt()),
+                        Objects.requireNonNullElse(row.reason(), ""),
+                        row.createdAt()))
+                .sorted(Comparator.comparing(Revocation::userPublicKey))
+                .toList();
+    }
+
+    @Override
+    public String activate(Reason why, String accountId, ActivationCommand command) {
+        ActivationRequest request = new ActivationRequest(
+                command.importerPublicKey(),
+                command.subject(),
+                command.type(),
+                command.notBefore(),
+                seconds(command.expiresAt()));
+        return await(why, api.activate(why, accountId, request)).token();
+    }
+
+    @Override
+    public ManagementCredential managementCredential(Reason why, String accountId, int ttlSeconds) {
+        return await(why, api.managementCredential(why, accountId, new CredentialRequest(ttlSeconds, why.action())));
+    }
+
+    @Override
+    public List<LedgerEntry> ledger(Reason why, String accountId) {
+        List<LedgerEntry> entries = new ArrayList<>();
+        String cursor = null;
+        int pages = 0;
+        do {
+            LedgerPage page = await(why, api.ledger(why, accountId, cursor));
+            entries.addAll(page.data());
+            cursor = page.nextCursor();
+        } while (cursor != null && ++pages < MOST_LEDGER_PAGES);
+        return entries;
+    }
+
+    @Override
+    public List<ClientChange> clientChanges(Reason why) {
+        return await(why, api.clientChanges(why)).data().stream()
+                .map(row -> row.change().inAccount(row.accountId()))
+                .toList();
+    }
+
+    @Override
+    public void acknowledgeClientChanges(Reason why, List<String> ids) {
+        await(why, api.acknowledge(why, new Acknowledgement(ids)));
+    }
+
+    @Override
+    public ConnectedAccounts connectedAccounts(Reason why, Instant since) {
+        return await(why, api.connectedAccounts(why, since.getEpochSecond(), true));
+    }
+
+    @Override
+    public List<RegionStatus> regions(Reason why) {
+        return await(why, api.regions(why)).regions();
+    }
+
+    @Override
+    public List<JsonNode> nodes(Reason why) {
+        return await(why, api.nodes(why)).nodes();
+    }
+
+    @Override
+    public JsonNode clusters(Reason why) {
+        return await(why, api.clusters(why));
+    }
+
+    @Override
+    public JsonNode changeCluster(Reason why, ClusterCommand command) {
+        return await(why, api.changeCluster(why, command));
+    }
+
+    private static Long seconds(Instant time) {
+        return time == null ? null : time.getEpochSecond();
+    }
+
+    /** Refusals become problems of our own. Anything else is an I/O failure, which the breaker counts. */
+    private <T> T await(Reason why, Uni<T> call) {
+        try {
+            return InternalCalls.await(call, timeout);
+        } catch (IOException failed) {
+            if (failed.getCause() instanceof Refusal refusal) {
+                LOG.warnf("account-service refused %s (%s): %s", why.action(), why.requestId(), refusal.getMessage());
+                if (refusal.problem != null) {
+                    throw refusal.problem;
+                }
+            }
+            if (failed instanceof SSLException) {
+                LOG.warnf("account-service cannot be called (%s): %s", why.requestId(), failed.getMessage());
+            }
+            throw new UncheckedIOException("account-service does not answer", failed);
+        }
+    }
+
+    /** An answer with a status of 300 or more. {@code problem} is null if account-service itself failed. */
+    private static final class Refusal extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        private final ProblemException problem;
+
+        Refusal(int status, JsonNode body) {
+            super(status + " " + body.path("code").asText(""));
+            this.problem = status >= 500 ? null : problem(status, body);
+        }
+
+        private static ProblemException problem(int status, JsonNode body) {
+            String code = body.path("code").asText("");
+            ErrorCode ours = switch (code) {
+                case "secret_already_delivered" -> ErrorCode.SECRET_ALREADY_DELIVERED;
+                case "account_suspended" -> ErrorCode.ACCOUNT_SUSPENDED;
+                case "validation_failed" -> ErrorCode.VALIDATION_FAILED;
+                case "version_mismatch" -> ErrorCode.OPERATION_IN_PROGRESS;
+                case "rate_limited" -> ErrorCode.RATE_LIMITED;
+                default -> ErrorCode.DEPENDENCY_FAILED;
+            };
+            String detail = ours == ErrorCode.VALIDATION_FAILED
+                    ? body.path("detail").asText(ours.title())
+                    : ours.title() + " (account-service: " + (code.isEmpty() ? status : code) + ").";
+            return ProblemException.of(ours, detail);
+        }
+    }
+
+    private static final class RefusalMapper implements ResponseExceptionMapper<RuntimeException> {
+        @Override
+        public boolean handles(int status, MultivaluedMap<String, Object> headers) {
+            return status >= 300;
+        }
+
+        @Override
+        public RuntimeException toThrowable(Response answer) {
+            try {
+                byte[] body = answer.hasEntity() ? answer.readEntity(byte[].class) : new byte[0];
+                return new Refusal(answer.getStatus(), AccountServiceApi.JSON.readTree(body));
+            } catch (IOException notJson) {
+                return new UncheckedIOException(notJson);
+            }
+        }
+    }
+}

@@ -1,0 +1,104 @@
+package io.penstock.controlplane.clients.broker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+
+/** What the broker's error codes mean to a user of the API. */
+final class BrokerErrors {
+    private BrokerErrors() {}
+
+    static ProblemException problem(JsonNode error) {
+        int code = error.path("err_code").asInt();
+        int status = error.path("code").asInt();
+        String said = error.path("description").asText("no description");
+        return explained(code, status, said).param("err_code", code).param("description", said);
+    }
+
+    private static ProblemException explained(int code, int status, String said) {
+        if (code == 10002 && said.endsWith("is in force: payment_overdue")) {
+            return of(
+                    ErrorCode.PAYMENT_REQUIRED,
+                    "Streams cannot grow because an invoice is overdue. Pay it under Billing, and the service resumes by itself.");
+        }
+        if (code == 10003 && status == 409) {
+            return of(ErrorCode.STATE_CONFLICT, "The broker refused: " + said + ".");
+        }
+        if (code == 10194 && said.contains("region")) {
+            return of(ErrorCode.UNAVAILABLE, "The broker says: " + said + ". Try again when it is back.");
+        }
+        return switch (code) {
+            case 10058 -> of(ErrorCode.ALREADY_EXISTS, "A stream of this name exists with another configuration.");
+            case 10105, 10148 -> of(ErrorCode.ALREADY_EXISTS, "A consumer of this name exists already.");
+            case 10071, 10164 ->
+                of(ErrorCode.VERSION_MISMATCH, "It was changed since you read it. Read it again and repeat.");
+            case 10065 ->
+                of(
+                        ErrorCode.SUBJECT_OVERLAP,
+                        "Another stream of this account already keeps these subjects. Remove the overlapping subject.");
+            case 10055 ->
+                of(ErrorCode.IMMUTABLE_FIELD, "A mirror cannot be added or changed. Set it to null to promote it.");
+            case 10059, 10014, 10037, 10043 -> ProblemException.notFound();
+            case 10057 ->
+                said.contains("no message found") || said.contains("stream store EOF")
+                        ? ProblemException.notFound()
+                        : of(ErrorCode.BROKER_REJECTED, "The broker refused: " + said + ".");
+            case 10002, 10023 ->
+                said.contains("is in force")
+                        ? of(
+                                ErrorCode.BROKER_REJECTED,
+                                "The organisation is restricted: " + said + ". Its Limits page says how to lift that.")
+                        : noRoom(said, "Delete messages or streams that you do not need.");
+            case 10047 -> noSpace("storage_bytes", said);
+            case 10028 -> noSpace("memory_bytes", said);
+            case 10027 -> overLimit("streams", said, "Delete a stream or bucket");
+            case 10026 -> overLimit("consumers", said, "Delete a consumer, check the stream's max_consumers");
+            case 10121 ->
+                overLimit("max_ack_pending", said, "Lower max_ack_pending, check the stream's consumer_limits");
+            case 10122 ->
+                noRoom(
+                        said,
+                        "Lower max_bytes, or raise the account's storage_max_stream_bytes or memory_max_stream_bytes.");
+            case 10113 -> noRoom(said, "Set max_bytes, or turn the account's max_bytes_required off.");
+            case 10120 ->
+                noRoom(said, "Choose a number of replicas for which the account has a tier, or add that tier.");
+            case 10039 -> of(ErrorCode.UNAVAILABLE, "JetStream is off for this account.");
+            case 10008, 10076 -> of(ErrorCode.UNAVAILABLE, "The broker is not ready. Try again in a moment.");
+            case 10118 -> of(ErrorCode.UNAVAILABLE, "The stream is offline. Try again when one of its nodes is back.");
+            // The broker marks many refused configurations as 500; a code of its own means that it understood and said
+            // no.
+            default ->
+                status >= 500 && code == 0
+                        ? of(ErrorCode.BROKER_ERROR, "The broker failed: " + said + ".")
+                        : of(ErrorCode.BROKER_REJECTED, "The broker refused: " + said + ".");
+        };
+    }
+
+    /** The broker uses one code for the account's limit and for full nodes. Only a pooled limit comes with figures. */
+    private static ProblemException noSpace(String limit, String said) {
+        if (said.contains("; ")) {
+            return overLimit(limit, said, "Lower max_bytes");
+        }
+        return of(
+                        ErrorCode.BROKER_REJECTED,
+                        "The broker refused: " + said + ". Lower max_bytes. If the account's limit " + limit
+                                + " has room for every replica, the nodes lack the space: ask the operator.")
+                .param("limit", limit);
+    }
+
+    private static ProblemException overLimit(String limit, String said, String remedy) {
+        return noRoom(said, remedy + ", or raise the account's limit " + limit + ".")
+                .param("limit", limit);
+    }
+
+    /** The broker may follow nats-server's text with ": figures; remedy". Then it needs no general remedy. */
+    private static ProblemException noRoom(String said, String remedy) {
+        int figures = said.indexOf(": ");
+        String reason = figures >= 0 && said.contains("; ") ? said.substring(figures + 2) + "." : said + ". " + remedy;
+        return of(ErrorCode.BROKER_REJECTED, "The account's limits leave no room for this: " + reason);
+    }
+
+    private static ProblemException of(ErrorCode code, String detail) {
+        return ProblemException.of(code, detail);
+    }
+}

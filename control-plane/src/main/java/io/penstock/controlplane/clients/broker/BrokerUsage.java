@@ -1,0 +1,62 @@
+package io.penstock.controlplane.clients.broker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.platform.web.Names;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import java.util.List;
+import java.util.Optional;
+import org.jboss.logging.Logger;
+
+/** What an account uses now, asked of the broker. */
+@ApplicationScoped
+public class BrokerUsage {
+    private static final Logger LOG = Logger.getLogger(BrokerUsage.class);
+
+    @Inject
+    JetStream jetStream;
+
+    @Inject
+    Broker broker;
+
+    /** Numbers of one account; `connections` is null where the broker does not tell. */
+    public record AccountUsage(
+            long streams,
+            long kvBuckets,
+            long objectBuckets,
+            long consumers,
+            long storageBytes,
+            long memoryBytes,
+            Long connections) {}
+
+    /** Empty when the broker, or one of the account's regions, cannot be asked. */
+    public Optional<AccountUsage> of(String accountId) {
+        try {
+            JsonNode info = jetStream.call(accountId, "INFO", null);
+            if (!info.path("missing_regions").isEmpty()) {
+                return Optional.empty();
+            }
+            List<String> names =
+                    info.path("streams").asLong() == 0 ? List.of() : jetStream.streamNames(accountId, null);
+            return Optional.of(new AccountUsage(
+                    info.path("streams").asLong(),
+                    names.stream()
+                            .filter(name -> Names.isBucketStream("KV_", name))
+                            .count(),
+                    names.stream()
+                            .filter(name -> Names.isBucketStream("OBJ_", name))
+                            .count(),
+                    info.path("consumers").asLong(),
+                    info.path("storage").asLong(),
+                    info.path("memory").asLong(),
+                    broker.connections(accountId).orElse(null)));
+        } catch (RuntimeException unreachable) {
+            LOG.debugf("usage of %s is unknown: %s", accountId, unreachable.toString());
+            return Optional.empty();
+        }
+    }
+
+    public Optional<String> serverVersion() {
+        return broker.serverVersion();
+    }
+}

@@ -1,0 +1,378 @@
+package io.penstock.controlplane.clients.broker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nats.client.Connection;
+import io.nats.client.Message;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import io.nats.client.Subscription;
+import io.nats.client.impl.Headers;
+import io.penstock.controlplane.clients.accountservice.AccountService;
+import io.penstock.controlplane.clients.accountservice.AccountService.ManagementCredential;
+import io.penstock.controlplane.clients.broker.Broker.Node;
+import io.penstock.controlplane.clients.region.BrokerAddresses;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.web.Ids;
+import io.penstock.support.tls.OutgoingTls;
+import io.quarkus.scheduler.Scheduled;
+import jakarta.annotation.PreDestroy;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import org.jboss.logging.Logger;
+
+/**
+ * Calls an account over a pooled connection, with a credential of ten minutes that account-service gives for this purpose. A
+ * connection is replaced when its node is silent for 6 to 8 s. All connections run on virtual threads. Thread-safe.
+ */
+@ApplicationScoped
+public class NatsBroker implements Broker {
+    private static final Logger LOG = Logger.getLogger(NatsBroker.class);
+    private static final int CREDENTIAL_SECONDS = 600;
+    private static final int BUFFER_BYTES = 16 * 1024;
+    private static final int TIMER_THREADS = 4;
+    private static final Duration CONNECT = Duration.ofSeconds(3);
+    private static final Duration ANSWER = Duration.ofSeconds(5);
+    /** A host that vanishes closes no connection; by the client's default it would be missed after six minutes. */
+    private static final Duration PING_INTERVAL = Duration.ofSeconds(2);
+
+    private static final int PINGS_UNANSWERED = 3;
+    private static final Duration FIRST_NODE = Duration.ofMillis(700);
+    private static final Duration NEXT_NODE = Duration.ofMillis(100);
+
+    private static final int NOBODY_ATTEMPTS = 10;
+    private static final Duration NOBODY_GAP = Duration.ofMillis(200);
+
+    @Inject
+    AccountService accountService;
+
+    @Inject
+    Ids ids;
+
+    @Inject
+    Clock clock;
+
+    @Inject
+    BrokerAddresses addresses;
+
+    @Inject
+    OutgoingTls tls;
+
+    @Inject
+    FirstSync firstSync;
+
+    /**
+     * The broker hides requests with a reply subject of this prefix, and their answers, from the tenant's clients. It refuses the
+     * prefix from any but a management connection.
+     */
+    String inboxPrefix = "_INBOX._penstock.";
+
+    private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
+            Thread.ofVirtual().name("nats-", 0).factory());
+    private final ScheduledExecutorService timers = timers();
+    private final ConnectionPool pool = new ConnectionPool(
+            this::credential,
+            (account, credential) -> connect(account, credential, new Options.Builder()),
+            threads,
+            () -> clock.instant());
+    private final ObjectMapper json = new ObjectMapper();
+    private volatile String version;
+
+    private static ScheduledExecutorService timers() {
+        ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(
+                TIMER_THREADS, Thread.ofVirtual().name("nats-timer-", 0).factory());
+        // A cancelled timer would keep its closed connection in memory until it is due.
+        timers.setRemoveOnCancelPolicy(true);
+        return timers;
+    }
+
+    @Override
+    public Reply request(String accountId, String subject, byte[] payload) {
+        return request(accountId, subject, Map.of(), payload);
+    }
+
+    @Override
+    public Reply request(String accountId, String subject, Map<String, String> headers, byte[] payload) {
+        Map<String, List<String>> values = new LinkedHashMap<>();
+        headers.forEach((name, value) -> values.put(name, List.of(value)));
+        Headers sent = new Utf8Headers(values);
+        long size = payload.length + (sent.isEmpty() ? 0L : sent.serializedLength());
+        for (int attempt = 1; ; attempt++) {
+            try (SharedConnection shared = connectionFor(accountId, size)) {
+                Optional<Reply> reply = ask(shared.connection(), subject, sent, payload);
+                if (reply.isPresent()) {
+                    return reply.get();
+                }
+            }
+            // Nobody took the request, so it can be sent again: an account is new to its node, or a leader is being
+            // chosen.
+            if (attempt == NOBODY_ATTEMPTS) {
+                throw ProblemException.of(
+                        ErrorCode.UNAVAILABLE,
+                        "Nothing answers on the account: JetStream is off for it, or has no leader now.");
+            }
+            LockSupport.parkNanos(NOBODY_GAP.toNanos());
+        }
+    }
+
+    /** Management connections that are kept for accounts. */
+    long openConnections() {
+        return pool.size();
+    }
+
+    /** Runs {@code work} on the account's connection, which stays open until it returns. */
+    public <T> T withConnection(String accountId, Function<Connection, T> work) {
+        try (SharedConnection shared = pool.borrow(accountId)) {
+            return work.apply(shared.connection());
+        }
+    }
+
+    /** A connection of its own for what the tenant's clients send, with {@link RawHeaders}. The caller closes it within ten minutes. */
+    Connection connectApart(String accountId) {
+        return connect(
+                accountId, credential(accountId), new Options.Builder().dataPortType(RawHeadersPort.class.getName()));
+    }
+
+    @Override
+    public void release(String accountId) {
+        pool.forget(accountId);
+    }
+
+    /** A connection that takes a message of this size. The account's limit may have been raised since we connected. */
+    SharedConnection connectionFor(String accountId, long size) {
+        SharedConnection shared = pool.borrow(accountId);
+        if (size > payloadLimit(shared)) {
+            shared.close();
+            pool.disconnect(accountId);
+            shared = pool.borrow(accountId);
+        }
+        long limit = payloadLimit(shared);
+        if (size > limit) {
+            shared.close();
+            throw ProblemException.of(
+                            ErrorCode.BROKER_REJECTED,
+                            "This needs a message of " + size + " bytes; the broker takes at most " + limit
+                                    + " on this account. See its limit payload_bytes.")
+                    .param("limit", limit);
+        }
+        return shared;
+    }
+
+    private static long payloadLimit(SharedConnection shared) {
+        long limit = shared.connection().getMaxPayload();
+        return limit > 0 ? limit : Long.MAX_VALUE;
+    }
+
+    /** Empty when nobody listens on the subject. */
+    static Optional<Reply> ask(Connection connection, String subject, Headers sent, byte[] payload) {
+        try {
+            Message answer = connection.request(subject, sent, payload).get(ANSWER.toMillis(), TimeUnit.MILLISECONDS);
+            if (answer.isStatusMessage() && answer.getStatus().getCode() == 503) {
+                return Optional.empty();
+            }
+            byte[] data = answer.getData() == null ? new byte[0] : answer.getData();
+            return Optional.of(new Reply(headers(answer.getHeaders()), data));
+        } catch (IllegalArgumentException unsendable) {
+            throw ProblemException.of(
+                    ErrorCode.BROKER_REJECTED, "This cannot be sent to the broker: " + unsendable.getMessage() + ".");
+        } catch (IllegalStateException closed) {
+            if (closed instanceof CancellationException && connection.getStatus() == Connection.Status.CONNECTED) {
+                return Optional.empty();
+            }
+            throw lost();
+        } catch (TimeoutException late) {
+            throw ProblemException.of(
+                    ErrorCode.BROKER_TIMEOUT, "The broker did not answer within " + ANSWER.toSeconds() + " s.");
+        } catch (ExecutionException failed) {
+            LOG.warnf("request on %s failed: %s", subject, failed.toString());
+            throw lost();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw lost();
+        }
+    }
+
+    @Override
+    public Optional<Long> connections(String accountId) {
+        try (SharedConnection shared = pool.borrow(accountId)) {
+            return Optional.of(count(shared.connection()));
+        } catch (RuntimeException | IOException unknown) {
+            LOG.debugf("connections of %s are unknown: %s", accountId, unknown.toString());
+            return Optional.empty();
+        }
+    }
+
+    private long count(Connection connection) throws IOException {
+        long open = 0;
+        boolean told = false;
+        boolean oursApart = false;
+        for (JsonNode answer : askNodes(connection)) {
+            for (JsonNode account : answer.at("/data/account_statz")) {
+                open += account.path("conns").asLong();
+                told = true;
+                oursApart |= account.has("management_conns");
+            }
+        }
+        if (!told) {
+            throw new IOException("no node answered");
+        }
+        // A node that does not count management connections apart has ours in its number.
+        return oursApart ? open : Math.max(0, open - 1);
+    }
+
+    @Override
+    public List<Node> nodes(String accountId) {
+        try (SharedConnection shared = pool.borrow(accountId)) {
+            return askNodes(shared.connection()).stream()
+                    .map(answer -> answer.path("server"))
+                    .filter(server -> server.hasNonNull("name"))
+                    .map(NatsBroker::node)
+                    .toList();
+        } catch (RuntimeException | IOException unknown) {
+            LOG.debugf("nodes are unknown to %s: %s", accountId, unknown.toString());
+            return List.of();
+        }
+    }
+
+    private static Node node(JsonNode server) {
+        List<String> tags = new ArrayList<>();
+        server.path("tags").forEach(tag -> tags.add(tag.asText()));
+        return new Node(
+                server.path("name").asText(),
+                server.path("ver").asText(),
+                Optional.ofNullable(server.path("cluster").textValue()).filter(name -> !name.isEmpty()),
+                List.copyOf(tags));
+    }
+
+    /** Asks every node; nobody says how many there are, so the answers end when it is quiet. */
+    private List<JsonNode> askNodes(Connection connection) throws IOException {
+        String inbox = connection.createInbox();
+        Subscription answers = connection.subscribe(inbox);
+        boolean alone = connection.getServerInfo().getCluster() == null;
+        try {
+            connection.publish("$SYS.REQ.ACCOUNT.PING.STATZ", inbox, "{}".getBytes(StandardCharsets.UTF_8));
+            List<JsonNode> told = new ArrayList<>();
+            Message answer = answers.nextMessage(FIRST_NODE);
+            while (answer != null && !answer.isStatusMessage()) {
+                told.add(json.readTree(answer.getData()));
+                answer = alone ? null : answers.nextMessage(NEXT_NODE);
+            }
+            return told;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new IOException(interrupted);
+        } finally {
+            answers.unsubscribe();
+        }
+    }
+
+    @Override
+    public Optional<String> serverVersion() {
+        return Optional.ofNullable(version);
+    }
+
+    private ManagementCredential credential(String accountId) {
+        if (!firstSync.await(accountId)) {
+            throw notSetUp();
+        }
+        try {
+            return accountService.managementCredential(
+                    new AccountService.Reason("system:control-plane", "jetstream.manage", ids.next("req")),
+                    accountId,
+                    CREDENTIAL_SECONDS);
+        } catch (ProblemException refused) {
+            if (refused.code() != ErrorCode.DEPENDENCY_FAILED) {
+                throw refused;
+            }
+            throw notSetUp();
+        }
+    }
+
+    private static ProblemException notSetUp() {
+        return ProblemException.of(
+                        ErrorCode.UNAVAILABLE, "The account is not set up in the broker yet. Try again in a moment.")
+                .param(UNKNOWN_ACCOUNT, true)
+                .header("Retry-After", "1");
+    }
+
+    private Connection connect(String accountId, ManagementCredential credential, Options.Builder builder) {
+        List<String> urls = addresses.of(accountId);
+        Options options = tls.nats(builder, urls)
+                .noRandomize()
+                .executor(threads)
+                .connectExecutor(threads)
+                .callbackExecutor(threads)
+                .readerExecutor(threads)
+                .writerExecutor(threads)
+                .scheduledExecutor(timers)
+                .bufferSize(BUFFER_BYTES)
+                .authHandler(Nats.staticCredentials(
+                        credential.jwt().toCharArray(), credential.seed().toCharArray()))
+                .connectionName("penstock-control-plane")
+                .connectionTimeout(CONNECT)
+                .pingInterval(PING_INTERVAL)
+                .maxPingsOut(PINGS_UNANSWERED)
+                .noReconnect()
+                .noEcho()
+                .inboxPrefix(inboxPrefix)
+                .supportUTF8Subjects()
+                .errorListener(new QuietErrors())
+                .build();
+        try {
+            Connection connection = Nats.connect(options);
+            version = connection.getServerInfo().getVersion();
+            return connection;
+        } catch (IOException unreachable) {
+            LOG.warnf("the broker cannot be reached at %s: %s", urls, unreachable.toString());
+            throw ProblemException.of(
+                            ErrorCode.UNAVAILABLE,
+                            "The broker cannot be reached, or does not know the account yet. Try again in a moment.")
+                    .header("Retry-After", "2");
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw lost();
+        }
+    }
+
+    @Scheduled(every = "30s", delayed = "30s")
+    void closeIdle() {
+        pool.closeIdle();
+    }
+
+    @PreDestroy
+    void closeAll() {
+        pool.closeAll();
+    }
+
+    private static Map<String, List<String>> headers(Headers headers) {
+        Map<String, List<String>> out = new LinkedHashMap<>();
+        if (headers != null) {
+            headers.forEach((name, values) -> out.put(name, new ArrayList<>(values)));
+        }
+        return out;
+    }
+
+    static ProblemException lost() {
+        return ProblemException.of(ErrorCode.UNAVAILABLE, "The connection to the broker was lost. Try again.");
+    }
+}

@@ -1,0 +1,68 @@
+package io.penstock.controlplane.clients.broker;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+
+/**
+ * Rewrites what a node sends so that the client library parses no headers: it closes its connection at a value that is not ASCII, which any
+ * client may publish. {@code HMSG subject sid reply 12 30} becomes {@code MSG subject sid 12:reply 30}, so the headers stay at the start of
+ * the payload. One instance serves one connection.
+ */
+final class RawHeaders {
+    private final ByteArrayOutputStream line = new ByteArrayOutputStream();
+
+    /** Bytes of the present message, with its line end, that are still to come. */
+    private long bodyLeft;
+
+    /** From a reply subject that {@link #rewrite} wrote. */
+    static int headerBytes(String marked) {
+        return Integer.parseInt(marked, 0, marked.indexOf(':'), 10);
+    }
+
+    /** The original reply subject; null without one. */
+    static String reply(String marked) {
+        int start = marked.indexOf(':') + 1;
+        return start == marked.length() ? null : marked.substring(start);
+    }
+
+    /** Takes the next bytes of the connection. A control line is written once it is whole. */
+    void rewrite(byte[] in, int length, ByteArrayOutputStream out) {
+        int at = 0;
+        while (at < length) {
+            int start = at;
+            if (bodyLeft > 0) {
+                at += (int) Math.min(bodyLeft, length - at);
+                bodyLeft -= at - start;
+                out.write(in, start, at - start);
+                continue;
+            }
+            boolean whole = false;
+            while (at < length && !whole) {
+                whole = in[at++] == '\n';
+            }
+            line.write(in, start, at - start);
+            if (whole) {
+                out.writeBytes(
+                        marked(line.toString(StandardCharsets.ISO_8859_1)).getBytes(StandardCharsets.ISO_8859_1));
+                line.reset();
+            }
+        }
+    }
+
+    private String marked(String control) {
+        boolean hasHeaders = control.startsWith("HMSG ");
+        if (!hasHeaders && !control.startsWith("MSG ")) {
+            return control;
+        }
+        String[] fields = Arrays.stream(
+                        control.substring(0, control.length() - 2).split(" "))
+                .filter(field -> !field.isEmpty())
+                .toArray(String[]::new);
+        int last = fields.length - 1;
+        int sizes = hasHeaders ? last - 1 : last;
+        bodyLeft = Long.parseLong(fields[last]) + 2;
+        return "MSG " + fields[1] + " " + fields[2] + " " + (hasHeaders ? fields[sizes] : "0") + ":"
+                + (sizes > 3 ? fields[3] : "") + " " + fields[last] + "\r\n";
+    }
+}

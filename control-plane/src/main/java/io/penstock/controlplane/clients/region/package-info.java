@@ -1,0 +1,2 @@
+/** The configured regions, their URLs and their health. */
+package io.penstock.controlplane.clients.region;

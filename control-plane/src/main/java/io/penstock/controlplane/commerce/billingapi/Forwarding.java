@@ -1,0 +1,215 @@
+package io.penstock.controlplane.commerce.billingapi;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.penstock.controlplane.clients.accountservice.AccountService.Reason;
+import io.penstock.controlplane.clients.billing.Billing;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.controlplane.platform.web.Idempotency;
+import io.penstock.controlplane.platform.web.Paging;
+import io.penstock.controlplane.platform.web.RequestInfo;
+import io.penstock.controlplane.tenants.plan.DirectoryFeed;
+import io.penstock.controlplane.tenants.plan.EntitlementFeed;
+import jakarta.inject.Singleton;
+import jakarta.ws.rs.core.HttpHeaders;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.UriInfo;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/** Forwards the present request to billing and translates the answer. Its callers check permissions first. */
+@Singleton
+public class Forwarding {
+    /** A change may wait for the payment provider. */
+    private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
+
+    private static final Pattern HEADER_VALUE = Pattern.compile("[\\x20-\\x7e]{1,1000}");
+
+    private final Billing billing;
+    private final DirectoryFeed directory;
+    private final EntitlementFeed entitlements;
+    private final RequestInfo request;
+    private final Paging paging;
+    private final Idempotency idempotency;
+    private final ObjectMapper json;
+
+    Forwarding(
+            Billing billing,
+            DirectoryFeed directory,
+            EntitlementFeed entitlements,
+            RequestInfo request,
+            Paging paging,
+            Idempotency idempotency,
+            ObjectMapper json) {
+        this.billing = billing;
+        this.directory = directory;
+        this.entitlements = entitlements;
+        this.request = request;
+        this.paging = paging;
+        this.idempotency = idempotency;
+        this.json = json;
+    }
+
+    /** Makes sure that billing knows the organisation as it is now. */
+    public void prepare(String org) {
+        if (!billing.configured()) {
+            throw Billing.notConfigured();
+        }
+        directory.flush(org);
+    }
+
+    public Response read(String path, Map<String, String> query) {
+        return shown(get(path, query));
+    }
+
+    public JsonNode readJson(String path) {
+        return readJson(path, Map.of());
+    }
+
+    JsonNode readJson(String path, Map<String, String> query) {
+        return parsed(get(path, query));
+    }
+
+    /** A list of plans, which is never paged. */
+    public Map<String, JsonNode> plans(String path, String caller, UriInfo uri) {
+        Billing.Call call = Billing.Call.of(new Reason(caller, "billing.read", request.requestId()), "GET", path)
+                .withQuery(new Query(uri).currency("currency").values());
+        return Map.of("data", parsed(send(call)).required("data"));
+    }
+
+    /** One page of a list. Billing's cursor is sealed like those of our own lists. */
+    public Paging.Page<JsonNode> list(String path, Query filters, UriInfo uri) {
+        Map<String, String> query = new HashMap<>(filters.paged().values());
+        Window window = paging.window(uri);
+        query.put("limit", Integer.toString(window.size()));
+        if (window.after() != null) {
+            query.put("cursor", window.after());
+        }
+        JsonNode page = parsed(get(path, query));
+        return paging.page(
+                window,
+                page.path("data").valueStream().toList(),
+                page.path("next_cursor").textValue());
+    }
+
+    /** Makes a change of the organisation. {@code begin} is not called for the replay of an idempotent call. */
+    public Response change(String org, Change change, Supplier<Change.Recorder> begin) {
+        byte[] body = change.form() == null ? null : written(change.form());
+        Billing.Call call = Billing.Call.of(reason(change.action()), change.method(), change.path())
+                .withBody(body)
+                .withTimeout(CHANGE_TIMEOUT);
+        if (!"POST".equals(change.method())) {
+            return shown(apply(org, call.withHeaders(header(HttpHeaders.IF_MATCH)), begin));
+        }
+        return idempotency.once(body, () -> {
+            Billing.Answer answer = apply(org, call.withHeaders(idempotencyKey(change)), begin);
+            JsonNode made = parsed(answer);
+            String etag = answer.header(HttpHeaders.ETAG);
+            // Only what has an ETag can be read at an address of its own.
+            String location = answer.status() == 201 && etag != null
+                    ? "/v1" + change.path() + BillingPaths.of(made.path("id").asText())
+                    : null;
+            return new Idempotency.Answer(answer.status(), made, made, etag, location);
+        });
+    }
+
+    private Billing.Answer apply(String org, Billing.Call call, Supplier<Change.Recorder> begin) {
+        prepare(org);
+        Change.Recorder recorder = begin.get();
+        Billing.Answer answer;
+        try {
+            answer = send(call);
+        } catch (ProblemException problem) {
+            recorder.failed(problem);
+            throw problem;
+        }
+        recorder.succeeded(parsed(answer));
+        entitlements.refresh(org);
+        return answer;
+    }
+
+    /** Billing's key is made of caller, path and the caller's key, so that two people may use the same one. */
+    private Map<String, String> idempotencyKey(Change change) {
+        String key = request.header("Idempotency-Key");
+        if (key == null) {
+            return Map.of();
+        }
+        String scoped = request.principal().userId() + " " + change.path() + " " + key;
+        return Map.of(
+                "Idempotency-Key", HexFormat.of().formatHex(Etags.sha256(scoped.getBytes(StandardCharsets.UTF_8))));
+    }
+
+    /** The request's header of this name, to be forwarded; empty if there is none. */
+    Map<String, String> header(String name) {
+        String value = request.header(name);
+        if (value == null || value.isBlank()) {
+            return Map.of();
+        }
+        if (!HEADER_VALUE.matcher(value).matches()) {
+            throw ProblemException.of(ErrorCode.INVALID_REQUEST, name + " must be at most 1,000 ASCII characters.");
+        }
+        return Map.of(name, value);
+    }
+
+    Billing.Answer get(String path, Map<String, String> query) {
+        return send(Billing.Call.of(reason("billing.read"), "GET", path).withQuery(query));
+    }
+
+    /** Returns a successful answer, and throws billing's refusal. */
+    Billing.Answer send(Billing.Call call) {
+        Billing.Answer answer = billing.call(call);
+        if (answer.ok()) {
+            return answer;
+        }
+        JsonNode problem;
+        try {
+            problem = json.readTree(answer.body());
+        } catch (IOException notJson) {
+            problem = MissingNode.getInstance();
+        }
+        throw BillingProblems.of(call, answer, problem);
+    }
+
+    private Reason reason(String action) {
+        return new Reason(request.principal().userId(), action, request.requestId());
+    }
+
+    private static Response shown(Billing.Answer answer) {
+        return answer.status() == 204
+                ? Response.noContent().build()
+                : Response.status(answer.status())
+                        .entity(answer.body())
+                        .type(MediaType.APPLICATION_JSON)
+                        .header(HttpHeaders.ETAG, answer.header(HttpHeaders.ETAG))
+                        .build();
+    }
+
+    private JsonNode parsed(Billing.Answer answer) {
+        try {
+            return json.readTree(answer.body());
+        } catch (IOException notJson) {
+            throw new UncheckedIOException("billing's answer is not JSON", notJson);
+        }
+    }
+
+    private byte[] written(Object form) {
+        try {
+            return json.writeValueAsBytes(form);
+        } catch (JsonProcessingException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+}

@@ -1,0 +1,100 @@
+package io.penstock.controlplane.commerce.billingapi;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.billing.Billing;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.Paging;
+import io.penstock.controlplane.platform.web.Requires;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.HttpHeaders;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.UriInfo;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The invoices of an organisation. */
+@Path("/v1/orgs/{org}/invoices")
+@Produces("application/json")
+@RunOnVirtualThread
+public class InvoiceResource {
+    private static final Pattern PLAIN_FILE_NAME =
+            Pattern.compile("filename=\"([A-Za-z0-9][A-Za-z0-9_-]{0,79})\\.(?:pdf|csv)\"");
+
+    private final TenantBilling billing;
+    private final Bodies bodies;
+
+    InvoiceResource(TenantBilling billing, Bodies bodies) {
+        this.billing = billing;
+        this.bodies = bodies;
+    }
+
+    @GET
+    @Requires(Permission.BILLING_READ)
+    public Paging.Page<JsonNode> list(@PathParam("org") String org, @Context UriInfo uri) {
+        return billing.list(org, uri, "invoices");
+    }
+
+    @GET
+    @Path("/{invoice}")
+    @Requires(Permission.BILLING_READ)
+    public Response get(@PathParam("org") String org, @PathParam("invoice") String invoice) {
+        return billing.read(org, Map.of(), "invoices", invoice);
+    }
+
+    @GET
+    @Path("/{invoice}/pdf")
+    @Produces(MediaType.WILDCARD)
+    @Requires(Permission.BILLING_READ)
+    public Response pdf(@PathParam("org") String org, @PathParam("invoice") String invoice) {
+        return attachment(org, invoice, "pdf", "application/pdf");
+    }
+
+    @GET
+    @Path("/{invoice}/csv")
+    @Produces(MediaType.WILDCARD)
+    @Requires(Permission.BILLING_READ)
+    public Response csv(@PathParam("org") String org, @PathParam("invoice") String invoice) {
+        return attachment(org, invoice, "csv", "text/csv;charset=UTF-8");
+    }
+
+    /** The type and the extension are ours, so that a browser never shows customers' text as a page of this origin. */
+    private Response attachment(String org, String invoice, String extension, String type) {
+        Billing.Answer file = billing.download(org, "invoices", invoice, extension);
+        Matcher given =
+                PLAIN_FILE_NAME.matcher(Objects.requireNonNullElse(file.header(HttpHeaders.CONTENT_DISPOSITION), ""));
+        String name = given.find() ? given.group(1) : invoice;
+        return Response.ok(file.body(), type)
+                .header(HttpHeaders.CONTENT_DISPOSITION, "attachment; filename=\"" + name + "." + extension + "\"")
+                .build();
+    }
+
+    @GET
+    @Path("/{invoice}/lines/{line}/hours")
+    @Requires(Permission.BILLING_READ)
+    public Paging.Page<JsonNode> hours(
+            @PathParam("org") String org,
+            @PathParam("invoice") String invoice,
+            @PathParam("line") String line,
+            @Context UriInfo uri) {
+        return billing.list(org, uri, "invoices", invoice, "lines", line, "hours");
+    }
+
+    @POST
+    @Path("/{invoice}/actions/pay")
+    @Requires(Permission.BILLING_WRITE)
+    public Response pay(@PathParam("org") String org, @PathParam("invoice") String invoice, byte[] body) {
+        bodies.nothing(body);
+        String path = TenantBilling.path(org, "invoices", invoice, "actions", "pay");
+        return billing.change(org, new Change("POST", path, "invoice.payment_requested"));
+    }
+}

@@ -1,0 +1,52 @@
+package io.penstock.controlplane.commerce.staff;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.accountservice.AccountService;
+import io.penstock.controlplane.clients.accountservice.AccountService.Reason;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.web.RequestInfo;
+import io.penstock.controlplane.streams.cluster.Topology;
+import jakarta.inject.Singleton;
+import jakarta.ws.rs.core.HttpHeaders;
+import java.io.UncheckedIOException;
+import java.util.List;
+
+/** What the broker's nodes have and use. Only account-service can ask them, through the system account. */
+@Singleton
+class NodeCapacities {
+    private final AccountService accountService;
+    private final RequestInfo request;
+
+    NodeCapacities(AccountService accountService, RequestInfo request) {
+        this.accountService = accountService;
+        this.request = request;
+    }
+
+    List<StaffResource.NodeCapacity> read() {
+        Reason why = new Reason(request.principal().userId(), "capacity.read", request.requestId());
+        try {
+            return accountService.nodes(why).stream().map(NodeCapacities::view).toList();
+        } catch (UncheckedIOException away) {
+            throw ProblemException.of(
+                            ErrorCode.UNAVAILABLE,
+                            "The nodes cannot be asked now: account-service or the broker is away.")
+                    .header(HttpHeaders.RETRY_AFTER, "5");
+        }
+    }
+
+    private static StaffResource.NodeCapacity view(JsonNode node) {
+        List<String> tags =
+                node.path("tags").valueStream().map(JsonNode::asText).toList();
+        return new StaffResource.NodeCapacity(
+                node.required("name").asText(),
+                Topology.zone(tags).orElse(null),
+                node.required("storage_bytes").asLong(),
+                node.required("storage_reserved_bytes").asLong(),
+                node.required("storage_used_bytes").asLong(),
+                node.required("memory_bytes").asLong(),
+                node.required("memory_reserved_bytes").asLong(),
+                node.required("memory_used_bytes").asLong(),
+                node.required("connections").asLong());
+    }
+}

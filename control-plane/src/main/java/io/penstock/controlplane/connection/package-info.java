@@ -1,2 +1,0 @@
-/** An account's connections, traffic, refusals and permissions, as all nodes of the broker report them. */
-package io.penstock.controlplane.connection;

@@ -1,2 +1,0 @@
-/** The counters of a stream. */
-package io.penstock.controlplane.counter;

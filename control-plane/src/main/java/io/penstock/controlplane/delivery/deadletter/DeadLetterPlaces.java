@@ -1,0 +1,185 @@
+package io.penstock.controlplane.delivery.deadletter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.ConsumerMetadata;
+import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.Parallel;
+import io.penstock.controlplane.clients.broker.Statuses;
+import io.penstock.controlplane.clients.broker.StreamSubjects;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.controlplane.platform.web.SubjectPatterns;
+import io.penstock.controlplane.streams.stream.StreamAccess;
+import io.penstock.controlplane.streams.stream.StreamKind;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/** Finds the consumers that have a dead-letter subject, and the streams that store their dead letters. */
+@ApplicationScoped
+public class DeadLetterPlaces {
+    /** Marks a stream that was made for dead letters, so that those of deleted consumers are found. */
+    public static final String MARK = "penstock.dead_letters";
+
+    /** The most streams whose consumers one page of consumers looks at. */
+    private static final int MAX_STREAMS_VISITED = 200;
+
+    private final StreamAccess access;
+    private final JetStream jetStream;
+    private final StreamSubjects subjects;
+    private final Statuses statuses;
+
+    DeadLetterPlaces(StreamAccess access, JetStream jetStream, StreamSubjects subjects, Statuses statuses) {
+        this.access = access;
+        this.jetStream = jetStream;
+        this.subjects = subjects;
+        this.statuses = statuses;
+    }
+
+    /** Where to look for dead letters: a stream, and a subject or {@code >}. */
+    record Place(StreamAccess.Found stream, String subject) {
+        /** Orders places. Neither names nor subjects contain a space. */
+        String key() {
+            return stream.name() + " " + subject;
+        }
+    }
+
+    /** The living stream that takes the subject. */
+    Optional<StreamAccess.Found> holder(String account, String subject, Permission permission) {
+        return access.list(account, subject, StreamKind.STREAM, permission, false).stream()
+                .findFirst();
+    }
+
+    /** Every place that may have dead letters for the filter, in order of keys. */
+    List<Place> of(String account, DeadLetterFilter filter, Permission permission) {
+        Optional<Place> own = subjectOf(account, filter)
+                .flatMap(subject -> holder(account, subject, permission).map(stream -> place(stream, subject)));
+        if (own.isPresent()) {
+            return List.of(own.get());
+        }
+        List<StreamAccess.Found> streams = access.list(account, null, StreamKind.STREAM, permission, false);
+        List<StreamAccess.Found> origins = streams.stream()
+                .filter(one -> filter.stream() == null || filter.stream().equals(one.name()))
+                .toList();
+        List<String> used = withDeadLetters(account, origins).stream()
+                .flatMap(info -> ConsumerMetadata.deadLetterSubject(info).stream())
+                .distinct()
+                .toList();
+        return streams.stream()
+                .flatMap(stream -> stream.info().at("/config/metadata").has(MARK)
+                        ? Stream.of(new Place(stream, ">"))
+                        : used.stream()
+                                .filter(stream::takes)
+                                .map(subject -> place(stream, subject))
+                                .distinct())
+                .sorted(Comparator.comparing(Place::key))
+                .toList();
+    }
+
+    /** The part of one stream that may have dead letters for the filter. */
+    Place in(String account, String stream, DeadLetterFilter filter, Permission permission) {
+        StreamAccess.Found found = access.find(account, stream, permission);
+        return subjectOf(account, filter)
+                .filter(found::takes)
+                .map(subject -> place(found, subject))
+                .orElseGet(() -> new Place(found, ">"));
+    }
+
+    /** A page of consumers. The cursor is a stream and a consumer, or a stream alone when all of its consumers were seen. */
+    StreamSubjects.Page<ObjectNode> consumers(String account, Window window) {
+        String[] after = (window.after() == null ? "" : window.after()).split(" ", 2);
+        List<StreamAccess.Found> streams =
+                access.list(account, null, StreamKind.STREAM, Permission.CONSUMERS_READ, false);
+        List<StreamAccess.Found> ahead = streams.stream()
+                .filter(DeadLetterPlaces::hasConsumers)
+                .filter(stream -> stream.name().compareTo(after[0]) >= (after.length == 2 ? 0 : 1))
+                .toList();
+        List<StreamAccess.Found> visited = ahead.subList(0, Math.min(ahead.size(), MAX_STREAMS_VISITED));
+        List<JsonNode> found = withDeadLetters(account, visited).stream()
+                .filter(info -> !streamOf(info).equals(after[0]) || nameOf(info).compareTo(after[1]) > 0)
+                .toList();
+        List<JsonNode> shown = found.subList(0, Math.min(found.size(), window.size()));
+        List<ObjectNode> rows = Parallel.all(shown, info -> row(account, info, streams));
+        Statuses.addTo(
+                rows,
+                row -> statuses.consumer(
+                        account,
+                        row.path("stream").asText(),
+                        row.path("consumer").asText()));
+        if (shown.size() < found.size()) {
+            return new StreamSubjects.Page<>(rows, streamOf(shown.getLast()) + " " + nameOf(shown.getLast()));
+        }
+        return new StreamSubjects.Page<>(
+                rows, visited.size() < ahead.size() ? visited.getLast().name() : null);
+    }
+
+    private ObjectNode row(String account, JsonNode info, List<StreamAccess.Found> streams) {
+        String subject = ConsumerMetadata.deadLetterSubject(info).orElseThrow();
+        Optional<StreamAccess.Found> holder =
+                streams.stream().filter(stream -> stream.takes(subject)).findFirst();
+        OptionalLong stored = holder.isEmpty() || transforms(holder.get())
+                ? OptionalLong.empty()
+                : subjects.sum(
+                        new StreamSubjects.Query(account, holder.get().name(), subject),
+                        StreamSubjects.Subject::messages);
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("stream", streamOf(info))
+                .put("consumer", nameOf(info))
+                .put("subject", subject)
+                .put("dead_letter_stream", holder.map(StreamAccess.Found::name).orElse(null))
+                .put("messages", stored.isPresent() ? Long.toString(stored.getAsLong()) : null)
+                .put("max_deliver", info.at("/config/max_deliver").asLong(-1));
+    }
+
+    /** In the order of the streams, and by name within one. */
+    private List<JsonNode> withDeadLetters(String account, List<StreamAccess.Found> streams) {
+        return Parallel.all(
+                        streams.stream().filter(DeadLetterPlaces::hasConsumers).toList(),
+                        stream ->
+                                JetStream.ifThere(() -> jetStream.consumers(account, stream.name()))
+                                        .orElse(List.of())
+                                        .stream()
+                                        .filter(info -> ConsumerMetadata.deadLetterSubject(info)
+                                                .isPresent())
+                                        .sorted(Comparator.comparing(DeadLetterPlaces::nameOf))
+                                        .toList())
+                .stream()
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private Optional<String> subjectOf(String account, DeadLetterFilter filter) {
+        return filter.isOfOneConsumer()
+                ? JetStream.ifThere(() -> jetStream.consumer(account, filter.stream(), filter.consumer()))
+                        .flatMap(ConsumerMetadata::deadLetterSubject)
+                        .filter(SubjectPatterns::isPattern)
+                : Optional.empty();
+    }
+
+    private static Place place(StreamAccess.Found stream, String subject) {
+        return new Place(stream, transforms(stream) ? ">" : subject);
+    }
+
+    /** Such a stream stores dead letters under another subject than the consumer's. */
+    private static boolean transforms(StreamAccess.Found stream) {
+        return stream.info().path("config").hasNonNull("subject_transform");
+    }
+
+    private static boolean hasConsumers(StreamAccess.Found stream) {
+        return stream.info().at("/state/consumer_count").asLong() > 0;
+    }
+
+    private static String streamOf(JsonNode consumer) {
+        return consumer.path("stream_name").asText();
+    }
+
+    private static String nameOf(JsonNode consumer) {
+        return consumer.path("name").asText();
+    }
+}

@@ -1,2 +1,0 @@
-/** Mirrors of streams in other regions, and their promotion. */
-package io.penstock.controlplane.failover;

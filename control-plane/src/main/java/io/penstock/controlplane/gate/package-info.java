@@ -1,2 +1,0 @@
-/** The filter that authenticates, rate-limits and authorises every call. */
-package io.penstock.controlplane.gate;

@@ -1,2 +1,0 @@
-/** Signing-key groups as they are stored, and their permission templates. */
-package io.penstock.controlplane.group;

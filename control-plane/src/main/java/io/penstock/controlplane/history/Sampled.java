@@ -1,6 +1,0 @@
-package io.penstock.controlplane.history;
-
-import io.penstock.controlplane.sample.Sample;
-
-/** The CDI event after a sample was stored. Observers run on the sampler's thread, outside a transaction. */
-public record Sampled(String orgId, Sample sample) {}

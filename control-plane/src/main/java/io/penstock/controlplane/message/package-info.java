@@ -1,2 +1,0 @@
-/** Searches, exports, tails and publishes a tenant's messages, within bounds for each organisation. */
-package io.penstock.controlplane.message;

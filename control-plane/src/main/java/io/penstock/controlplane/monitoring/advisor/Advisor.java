@@ -1,0 +1,119 @@
+package io.penstock.controlplane.monitoring.advisor;
+
+import io.penstock.controlplane.activity.sample.Sample;
+import io.penstock.controlplane.monitoring.history.Sampled;
+import io.penstock.controlplane.monitoring.history.Samples;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.tenants.account.AccountRepository;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
+import jakarta.enterprise.event.Observes;
+import java.time.Clock;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jboss.logging.Logger;
+
+/** Checks an account after each of its samples, and on request. */
+@ApplicationScoped
+class Advisor {
+    private static final Logger LOG = Logger.getLogger(Advisor.class);
+
+    private final Tenancy tenancy;
+    private final AccountRepository accounts;
+    private final AdvisorStates states;
+    private final FactsReader reader;
+    private final Samples samples;
+    private final Event<Reviewed> reviewed;
+    private final Clock clock;
+
+    /** The accounts that this process is checking on request. */
+    private final Map<String, CompletableFuture<Void>> checking = new ConcurrentHashMap<>();
+
+    Advisor(
+            Tenancy tenancy,
+            AccountRepository accounts,
+            AdvisorStates states,
+            FactsReader reader,
+            Samples samples,
+            Event<Reviewed> reviewed,
+            Clock clock) {
+        this.tenancy = tenancy;
+        this.accounts = accounts;
+        this.states = states;
+        this.reader = reader;
+        this.samples = samples;
+        this.reviewed = reviewed;
+        this.clock = clock;
+    }
+
+    void sampled(@Observes Sampled event) {
+        try {
+            review(event.orgId(), event.sample());
+        } catch (RuntimeException failed) {
+            LOG.warnf(failed, "the advisor could not check %s", event.sample().accountId());
+        }
+    }
+
+    /** Reads the broker now. Requests for one account take turns, and those that waited together share one reading. */
+    void check(String orgId, String accountId) {
+        CompletableFuture<Void> earlier = checking.get(accountId);
+        if (earlier != null) {
+            earlier.exceptionally(_ -> null).join();
+        }
+        CompletableFuture<Void> own = new CompletableFuture<>();
+        CompletableFuture<Void> shared = checking.putIfAbsent(accountId, own);
+        if (shared == null) {
+            run(orgId, accountId, own);
+        }
+        try {
+            Objects.requireNonNullElse(shared, own).join();
+        } catch (java.util.concurrent.CompletionException failed) {
+            throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
+        }
+    }
+
+    private void run(String orgId, String accountId, CompletableFuture<Void> result) {
+        try {
+            try {
+                review(orgId, samples.fresh(orgId, accountId));
+            } finally {
+                checking.remove(accountId);
+            }
+            result.complete(null);
+        } catch (RuntimeException | Error failed) {
+            result.completeExceptionally(failed);
+        }
+    }
+
+    /** Removes a finding that was just fixed, and keeps a sample from before the fix from bringing it back. */
+    void fixed(Scope scope, String accountId, Finding finding) {
+        AdvisorStateEntity row = states.lock(scope, accountId);
+        row.checkedAt = clock.instant();
+        states.store(row, states.review(row).without(finding, row.checkedAt));
+    }
+
+    private void review(String orgId, Sample sample) {
+        Facts facts = reader.read(orgId, sample);
+        tenancy.runAs(orgId, scope -> {
+            AdvisorStateEntity row = states.lock(scope, sample.accountId());
+            if (row.checkedAt != null && sample.time().isBefore(row.checkedAt)) {
+                return null;
+            }
+            Thresholds thresholds = Thresholds.of(states.settings(row));
+            Review review = states.review(row).next(facts, thresholds);
+            if (new IncidentRules(facts, thresholds).needsWatching()) {
+                samples.wakeInTransaction(sample.accountId());
+            }
+            states.store(row, review);
+            row.checkedAt = sample.time();
+            row.complete = facts.isComplete();
+            row.omitted = Math.max(0, review.entries().size() - AdvisorStates.MAX_FINDINGS);
+            reviewed.fire(
+                    new Reviewed(scope, accounts.any(scope, sample.accountId()), facts.index(), review.entries()));
+            return null;
+        });
+    }
+}

@@ -1,0 +1,78 @@
+package io.penstock.controlplane.monitoring.advisor;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.LockModeType;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads and writes the advisor's rows, in the caller's transaction. */
+@ApplicationScoped
+public class AdvisorStates {
+    static final int MAX_FINDINGS = 1_000;
+
+    private final EntityManager database;
+    private final StoredJson json;
+
+    AdvisorStates(EntityManager database, StoredJson json) {
+        this.database = database;
+        this.json = json;
+    }
+
+    /** The row, or a blank one that is not stored. */
+    AdvisorStateEntity read(String accountId) {
+        return Objects.requireNonNullElseGet(database.find(AdvisorStateEntity.class, accountId), this::blank);
+    }
+
+    /** Waits for other checks of the account, on any control plane. Whoever changes its alerts holds this lock too. */
+    public AdvisorStateEntity lock(Scope scope, String accountId) {
+        AdvisorStateEntity blank = blank();
+        database.createNativeQuery(
+                        "insert into advisor_state (id, org_id, settings, complete, omitted, trends, findings)"
+                                + " values (?1, ?2, ?3, false, 0, ?4, ?5) on conflict do nothing")
+                .setParameter(1, accountId)
+                .setParameter(2, scope.orgId())
+                .setParameter(3, blank.settings)
+                .setParameter(4, blank.trends)
+                .setParameter(5, blank.findings)
+                .executeUpdate();
+        return database.find(AdvisorStateEntity.class, accountId, LockModeType.PESSIMISTIC_WRITE);
+    }
+
+    ObjectNode settings(AdvisorStateEntity row) {
+        return json.read(row.settings, ObjectNode.class);
+    }
+
+    List<Review.Entry> entries(AdvisorStateEntity row) {
+        return Stream.of(row.findings, row.incidents)
+                .flatMap(stored -> Stream.of(json.read(stored, Review.Entry[].class)))
+                .sorted(Review.WORST_FIRST)
+                .toList();
+    }
+
+    Review review(AdvisorStateEntity row) {
+        return new Review(entries(row), json.read(row.trends, Review.Memory.class));
+    }
+
+    void store(AdvisorStateEntity row, Review review) {
+        Map<Boolean, List<Review.Entry>> byIncident = review.entries().stream()
+                .limit(MAX_FINDINGS)
+                .collect(Collectors.partitioningBy(
+                        entry -> entry.finding().kind().isIncident()));
+        row.findings = json.write(byIncident.get(false));
+        row.incidents = json.write(byIncident.get(true));
+        row.trends = json.write(review.memory());
+    }
+
+    private AdvisorStateEntity blank() {
+        AdvisorStateEntity row = new AdvisorStateEntity();
+        row.settings = "{}";
+        store(row, Review.NONE);
+        return row;
+    }
+}

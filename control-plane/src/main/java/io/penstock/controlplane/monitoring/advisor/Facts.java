@@ -1,0 +1,68 @@
+package io.penstock.controlplane.monitoring.advisor;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.activity.edge.EdgeSiteStates;
+import io.penstock.controlplane.activity.sample.Sample;
+import io.penstock.controlplane.clients.broker.Views;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Everything that the rules know of an account at one time.
+ *
+ * @param mostReplicas the most that the service can place
+ * @param credentials those that are issued and not revoked
+ * @param connectedKeys the user keys that are connected now; empty when the broker did not tell
+ * @param sites empty when the broker did not tell
+ */
+record Facts(
+        SampleIndex index,
+        boolean production,
+        int mostReplicas,
+        List<Credential> credentials,
+        Optional<Set<String>> connectedKeys,
+        Optional<List<EdgeSiteStates.State>> sites,
+        DeadLetterCounts.Counted deadLetters) {
+
+    /** The newest credentials that are looked at. */
+    static final int MAX_CREDENTIALS = 10_000;
+
+    /**
+     * One issuance. {@code lastUsedAt} and {@code expiresAt} may be null.
+     *
+     * @param retiring whether a rotation will revoke it
+     */
+    record Credential(
+            String id,
+            String userId,
+            String name,
+            String publicKey,
+            boolean ofEdgeSite,
+            boolean retiring,
+            Instant issuedAt,
+            Instant lastUsedAt,
+            Instant expiresAt) {}
+
+    Sample sample() {
+        return index.sample();
+    }
+
+    Instant now() {
+        return sample().time();
+    }
+
+    boolean isComplete() {
+        return sample().complete()
+                && connectedKeys.isPresent()
+                && sites.isPresent()
+                && deadLetters.complete()
+                && credentials.size() < MAX_CREDENTIALS;
+    }
+
+    /** A time of the broker; empty where it has none. */
+    static Optional<Instant> time(JsonNode field) {
+        return Optional.ofNullable(Views.time(field).textValue()).map(Instant::parse);
+    }
+}

@@ -1,0 +1,138 @@
+package io.penstock.controlplane.monitoring.advisor;
+
+import io.penstock.controlplane.activity.connection.ConnectedKeys;
+import io.penstock.controlplane.activity.edge.EdgeSiteStates;
+import io.penstock.controlplane.activity.sample.Sample;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.provisioning.credential.IssuanceEntity;
+import io.penstock.controlplane.provisioning.credential.LedgerMirror;
+import io.penstock.controlplane.provisioning.credential.UserEntity;
+import io.penstock.controlplane.tenants.account.AccountRepository;
+import io.penstock.controlplane.tenants.project.DefaultReplicas;
+import io.penstock.controlplane.tenants.project.ProjectRepository;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.persistence.EntityManager;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Adds to a sample what the rules need from the database, the ledger and the nodes. */
+@ApplicationScoped
+class FactsReader {
+    private final Tenancy tenancy;
+    private final EntityManager database;
+    private final AccountRepository accounts;
+    private final ProjectRepository projects;
+    private final DefaultReplicas replicas;
+    private final AdvisorStates states;
+    private final LedgerMirror ledger;
+    private final ConnectedKeys connected;
+    private final EdgeSiteStates sites;
+    private final DeadLetterCounts deadLetters;
+
+    FactsReader(
+            Tenancy tenancy,
+            EntityManager database,
+            AccountRepository accounts,
+            ProjectRepository projects,
+            DefaultReplicas replicas,
+            AdvisorStates states,
+            LedgerMirror ledger,
+            ConnectedKeys connected,
+            EdgeSiteStates sites,
+            DeadLetterCounts deadLetters) {
+        this.tenancy = tenancy;
+        this.database = database;
+        this.accounts = accounts;
+        this.projects = projects;
+        this.replicas = replicas;
+        this.states = states;
+        this.ledger = ledger;
+        this.connected = connected;
+        this.sites = sites;
+        this.deadLetters = deadLetters;
+    }
+
+    private record Rows(boolean anySite, boolean production, List<Facts.Credential> credentials, boolean anyQuiet) {}
+
+    Facts read(String orgId, Sample sample) {
+        String account = sample.accountId();
+        Rows rows = tenancy.runAs(orgId, scope -> rows(scope, sample));
+        Optional<Set<String>> keys = Optional.of(Set.of());
+        if (rows.anyQuiet()) {
+            keys = ifTold(() -> connected.of(account));
+            ledger.refresh(orgId, account);
+            rows = tenancy.runAs(orgId, scope -> rows(scope, sample));
+        }
+        return new Facts(
+                new SampleIndex(sample),
+                rows.production(),
+                replicas.most(),
+                rows.credentials(),
+                keys,
+                rows.anySite() ? ifTold(() -> sites.read(orgId, account)) : Optional.of(List.of()),
+                deadLetters.of(sample));
+    }
+
+    /** The nodes and the ledger are asked only when a credential is halfway to being unused. */
+    private Rows rows(Scope scope, Sample sample) {
+        AdvisorStateEntity state = states.read(sample.accountId());
+        Map<String, Instant> seen = states.review(state).memory().seen();
+        Thresholds thresholds = Thresholds.of(states.settings(state));
+        Instant quietSince = sample.time().minus(thresholds.unusedAfter().dividedBy(2));
+        List<Facts.Credential> credentials =
+                credentials(sample.accountId(), sample.time().minus(thresholds.expiringWithin()));
+        return new Rows(
+                sites.any(sample.accountId()),
+                projects.findById(accounts.any(scope, sample.accountId()).projectId)
+                        .isProduction(),
+                credentials,
+                credentials.stream()
+                        .filter(one -> !one.ofEdgeSite())
+                        .anyMatch(one -> Stream.of(one.issuedAt(), one.lastUsedAt(), seen.get(one.id()))
+                                .noneMatch(time -> time != null && time.isAfter(quietSince))));
+    }
+
+    private List<Facts.Credential> credentials(String accountId, Instant expiredSince) {
+        return database
+                .createQuery(
+                        "select i, u from IssuanceEntity i join UserEntity u on u.id = i.userId where i.accountId = ?1"
+                                + " and i.state = 'issued' and (i.expiresAt is null or i.expiresAt > ?2)"
+                                + " and not u.disabled and u.deletedAt is null order by i.id desc",
+                        Object[].class)
+                .setParameter(1, accountId)
+                .setParameter(2, expiredSince)
+                .setMaxResults(Facts.MAX_CREDENTIALS)
+                .getResultList()
+                .stream()
+                .map(row -> credential((IssuanceEntity) row[0], (UserEntity) row[1]))
+                .toList();
+    }
+
+    private static Facts.Credential credential(IssuanceEntity row, UserEntity user) {
+        return new Facts.Credential(
+                row.id,
+                user.id,
+                user.name,
+                row.userPublicKey,
+                user.edgeSite,
+                row.revokeAt != null,
+                row.issuedAt,
+                row.lastConnectedAt,
+                row.expiresAt);
+    }
+
+    private static <T> Optional<T> ifTold(Supplier<T> question) {
+        try {
+            return Optional.of(question.get());
+        } catch (ProblemException unanswered) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.penstock.controlplane.monitoring.advisor;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.penstock.controlplane.platform.web.Etags;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * One risk of one target.
+ *
+ * @param advice what a person should know or do beyond the fixes
+ * @param fixes the recommended one first; empty when nothing that the service can change would help
+ * @param basis the {@link Basis} of the target when the finding was made; empty for a target without one
+ */
+public record Finding(
+        FindingKind kind,
+        Severity severity,
+        Target target,
+        String title,
+        String summary,
+        List<Evidence> evidence,
+        String advice,
+        List<Fix> fixes,
+        String basis) {
+
+    /** Worst first. */
+    public enum Severity {
+        /** Messages are being lost, or soon will be. */
+        CRITICAL,
+        WARNING,
+        /** A setting that is unsafe, but has done no harm. */
+        INFO;
+
+        @JsonValue
+        public String code() {
+            return Codes.of(this);
+        }
+    }
+
+    /** A measured or configured figure. {@code unit} is count, bytes or seconds. */
+    public record Evidence(String label, double value, String unit, String text) {
+        static Evidence count(String label, long count) {
+            return new Evidence(label, (double) count, "count", Figures.count(count));
+        }
+
+        static Evidence bytes(String label, long bytes) {
+            return new Evidence(label, (double) bytes, "bytes", Figures.bytes(bytes));
+        }
+
+        static Evidence span(String label, Duration span) {
+            return new Evidence(label, span.toMillis() / 1000.0, "seconds", Figures.span(span));
+        }
+    }
+
+    public String key() {
+        return key(kind, target);
+    }
+
+    static String key(FindingKind kind, Target target) {
+        return kind.code() + " " + target.key();
+    }
+
+    String id() {
+        return "fnd_" + HexFormat.of().formatHex(Etags.sha256(key().getBytes(StandardCharsets.UTF_8)), 0, 12);
+    }
+
+    /** Changes with the target's configuration and with what a fix would do, but not with the evidence. */
+    String etag() {
+        return Etags.ofContent(
+                key() + basis + fixes.stream().map(fix -> fix.id() + fix.body()).toList());
+    }
+}

@@ -1,0 +1,55 @@
+package io.penstock.controlplane.monitoring.advisor;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.penstock.controlplane.platform.tenancy.Permission;
+
+/** What the advisor looks for, with the permissions to see and to dismiss it. */
+public enum FindingKind {
+    ACK_WAIT_TOO_SHORT(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
+    REDELIVERY_STORM(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
+    NO_MAX_DELIVER(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
+    NO_DEAD_LETTERS(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
+    ABANDONED_CONSUMER(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
+    DROPPING_UNREAD(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
+    REFUSED_PUBLISHES(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
+    NO_BYTE_LIMIT(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
+    MEMORY_IN_PRODUCTION(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
+    ONE_REPLICA_IN_PRODUCTION(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
+    NO_REPLICA_TO_SPARE(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
+    EDGE_SITE_FLAPPING(Permission.CREDENTIALS_READ, Permission.CREDENTIALS_WRITE),
+    CREDENTIAL_UNUSED(Permission.CREDENTIALS_READ, Permission.CREDENTIALS_WRITE),
+    CREDENTIAL_EXPIRING(Permission.CREDENTIALS_READ, Permission.CREDENTIALS_WRITE),
+    DEAD_LETTERS_WAITING(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
+    DEAD_LETTERS_REFUSED(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
+    ORIGIN_STALLED(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
+    EDGE_SITE_DISCONNECTED(Permission.CREDENTIALS_READ, Permission.CREDENTIALS_WRITE);
+
+    private final Permission read;
+    private final Permission write;
+
+    FindingKind(Permission read, Permission write) {
+        this.read = read;
+        this.write = write;
+    }
+
+    public Permission read() {
+        return read;
+    }
+
+    Permission write() {
+        return write;
+    }
+
+    /** The previous release fails on reading these kinds, so they are stored apart from the others. */
+    public boolean isIncident() {
+        return this == DEAD_LETTERS_WAITING
+                || this == DEAD_LETTERS_REFUSED
+                || this == ORIGIN_STALLED
+                || this == EDGE_SITE_DISCONNECTED;
+    }
+
+    @JsonValue
+    public String code() {
+        return Codes.of(this);
+    }
+}

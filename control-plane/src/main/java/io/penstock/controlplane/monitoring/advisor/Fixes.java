@@ -1,0 +1,149 @@
+package io.penstock.controlplane.monitoring.advisor;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.Views;
+import io.penstock.controlplane.delivery.consumer.ConsumerResource;
+import io.penstock.controlplane.delivery.consumer.Consumers;
+import io.penstock.controlplane.delivery.deadletter.DeadLetterActionResource;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.web.Durations;
+import io.penstock.controlplane.provisioning.credential.CredentialResource;
+import io.penstock.controlplane.provisioning.credential.IssuanceResource;
+import io.penstock.controlplane.streams.kv.KvResource;
+import io.penstock.controlplane.streams.object.ObjectResource;
+import io.penstock.controlplane.streams.stream.StreamAccess;
+import io.penstock.controlplane.streams.stream.StreamResource;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.ws.rs.core.Response;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Instant;
+
+/**
+ * Applies a fix by calling the REST operation that makes the same change by hand, so its checks, limits and audit event are the
+ * same. The gate does not see these calls: the caller checks {@link Fix.Action#permission} first.
+ */
+@ApplicationScoped
+class Fixes {
+    private final StreamResource streams;
+    private final KvResource kvBuckets;
+    private final ObjectResource objectBuckets;
+    private final StreamAccess streamAccess;
+    private final ConsumerResource consumerOperations;
+    private final Consumers consumers;
+    private final DeadLetterActionResource deadLetters;
+    private final CredentialResource credentials;
+    private final IssuanceResource issuances;
+    private final ObjectMapper json;
+    private final Clock clock;
+
+    Fixes(
+            StreamResource streams,
+            KvResource kvBuckets,
+            ObjectResource objectBuckets,
+            StreamAccess streamAccess,
+            ConsumerResource consumerOperations,
+            Consumers consumers,
+            DeadLetterActionResource deadLetters,
+            CredentialResource credentials,
+            IssuanceResource issuances,
+            ObjectMapper json,
+            Clock clock) {
+        this.streams = streams;
+        this.kvBuckets = kvBuckets;
+        this.objectBuckets = objectBuckets;
+        this.streamAccess = streamAccess;
+        this.consumerOperations = consumerOperations;
+        this.consumers = consumers;
+        this.deadLetters = deadLetters;
+        this.credentials = credentials;
+        this.issuances = issuances;
+        this.json = json;
+        this.clock = clock;
+    }
+
+    /** The operation's answer; a missing node where it has none. */
+    JsonNode apply(String account, Finding finding, Fix fix, boolean dryRun) {
+        Target target = finding.target();
+        String etag = currentEtag(account, finding, fix);
+        byte[] body = bytes(fix.body());
+        Response answer = switch (fix.action()) {
+            case UPDATE_STREAM ->
+                switch (target.type()) {
+                    case KV_BUCKET -> kvBuckets.update(account, target.name(), etag, dryRun, body);
+                    case OBJECT_BUCKET -> objectBuckets.update(account, target.name(), etag, dryRun, body);
+                    default -> streams.update(account, target.name(), etag, null, dryRun, body);
+                };
+            case CREATE_STREAM -> streams.create(account, dryRun, false, body);
+            case UPDATE_CONSUMER ->
+                consumerOperations.update(account, target.stream(), target.name(), etag, dryRun, body);
+            case SET_UP_DEAD_LETTERS -> deadLetters.setUp(account, target.stream(), target.name(), dryRun, body);
+            case PAUSE_CONSUMER ->
+                consumerOperations.pause(account, target.stream(), target.name(), dryRun, pause(fix));
+            case DELETE_CONSUMER -> consumerOperations.delete(account, target.stream(), target.name(), etag, dryRun);
+            case REVOKE_CREDENTIAL -> issuances.revokeIssuance(target.id(), dryRun, body);
+            case ISSUE_CREDENTIAL -> credentials.issue(fix.body().path("user").asText(), dryRun, new byte[0]);
+            case RESTART_COUNT -> Response.noContent().build();
+        };
+        if (answer.getHeaderString("Idempotent-Replayed") != null) {
+            throw ProblemException.of(
+                    ErrorCode.IDEMPOTENCY_KEY_REUSED, "This key belongs to an earlier fix. Send a new one.");
+        }
+        return answer.hasEntity() ? json.valueToTree(answer.getEntity()) : MissingNode.getInstance();
+    }
+
+    /** Refuses a stream or consumer that has changed since the finding. */
+    private String currentEtag(String account, Finding finding, Fix fix) {
+        Target target = finding.target();
+        Permission permission = fix.action().permission(target);
+        if (target.stream() == null) {
+            return null;
+        }
+        if (target.type() == Target.Type.CONSUMER) {
+            JsonNode info = consumers.find(account, target.stream(), target.name(), permission);
+            requireSame(finding, Basis.of(info));
+            return Views.etag(info);
+        }
+        StreamAccess.Found found = streamAccess.find(account, target.stream(), permission);
+        requireSame(finding, Basis.of(found.info()));
+        requireRoom(fix, found.info());
+        return Views.etag(found.info(), found.deletionProtection());
+    }
+
+    /** A fix never removes stored messages and never lowers a limit. */
+    private static void requireRoom(Fix fix, JsonNode stream) {
+        long stored = stream.at("/state/bytes").asLong();
+        long least = Math.max(stored, stream.at("/config/max_bytes").asLong());
+        if (fix.proposedMaxBytes() != null && fix.proposedMaxBytes() <= least) {
+            throw ProblemException.invalidField(
+                    ErrorCode.VALIDATION_FAILED,
+                    "max_bytes",
+                    "range",
+                    "more than " + Figures.bytes(least)
+                            + (least == stored ? ", which the stream holds now" : ", its present limit"));
+        }
+    }
+
+    private static void requireSame(Finding finding, String basis) {
+        if (!finding.basis().equals(basis)) {
+            throw ProblemException.of(
+                    ErrorCode.VERSION_MISMATCH,
+                    "The " + finding.target().words() + " has changed since the finding. Check again.");
+        }
+    }
+
+    private byte[] pause(Fix fix) {
+        Instant until =
+                clock.instant().plus(Durations.parse(fix.body().path("for").asText()));
+        return bytes(Fix.newBody().put("pause_until", until.toString()));
+    }
+
+    private static byte[] bytes(ObjectNode body) {
+        return body.toString().getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,115 @@
+package io.penstock.controlplane.monitoring.advisor;
+
+import io.penstock.controlplane.activity.sample.StreamSample;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What the advisor holds of an account after a check, and the step to the next one. Pure.
+ *
+ * @param entries worst first
+ */
+public record Review(List<Entry> entries, Memory memory) {
+    static final Review NONE = new Review(List.of(), new Memory(false, Map.of(), Map.of()));
+
+    static final Comparator<Entry> WORST_FIRST = Comparator.comparing(
+                    (Entry entry) -> entry.finding().severity())
+            .thenComparing(entry -> entry.finding().key());
+
+    /** Three for each consumer and two for each stream of the largest sample. */
+    private static final int MAX_MARKS = 35_000;
+
+    /**
+     * A finding and its history. {@code dismissal} may be null.
+     *
+     * @param confirmed false when the last check lacked the data to decide
+     */
+    public record Entry(Finding finding, Instant since, boolean confirmed, Dismissal dismissal) {}
+
+    public record Dismissal(Instant at, String by, String reason) {}
+
+    /** @param counting whether the last check read every counter, so that a counter without a mark stood at zero */
+    record Memory(boolean counting, Map<String, Trends.Mark> marks, Map<String, Instant> seen) {}
+
+    Review next(Facts facts, Thresholds thresholds) {
+        Verdicts verdicts = new Verdicts();
+        Trends trends = new Trends(memory.marks(), memory.counting(), facts.now(), thresholds.window());
+        DurabilityRules durability = new DurabilityRules(facts);
+        boolean complete = facts.sample().streamsComplete();
+        for (StreamSample stream : facts.sample().streams()) {
+            complete &= stream.hasState() && stream.consumersComplete();
+            if (stream.hasState()) {
+                new StreamRules(
+                                thresholds,
+                                stream,
+                                facts.deadLetters().holders().contains(stream.name()))
+                        .check(trends, verdicts);
+                durability.check(stream, verdicts);
+                stream.consumers().stream()
+                        .filter(ConsumerRules::isDurable)
+                        .forEach(consumer ->
+                                new ConsumerRules(facts.now(), thresholds, stream, consumer).check(trends, verdicts));
+            }
+        }
+        new IncidentRules(facts, thresholds).check(verdicts);
+        AccessRules access = new AccessRules(facts, thresholds);
+        access.check(memory.seen(), verdicts);
+        return new Review(
+                merged(verdicts, facts),
+                new Memory(
+                        complete && trends.allRead(), trends.marks(complete, MAX_MARKS), access.seen(memory.seen())));
+    }
+
+    private List<Entry> merged(Verdicts verdicts, Facts facts) {
+        Map<String, Entry> earlier = new HashMap<>();
+        List<Entry> next = new ArrayList<>();
+        for (Entry entry : entries) {
+            earlier.put(entry.finding().key(), entry);
+            if (verdicts.leavesOpen(entry.finding(), facts.index())) {
+                next.add(new Entry(entry.finding(), entry.since(), false, entry.dismissal()));
+            }
+        }
+        verdicts.found().forEach((key, finding) -> {
+            Entry known = earlier.get(key);
+            // A dismissal does not cover a finding that has become worse.
+            boolean worse = known != null
+                    && finding.severity().compareTo(known.finding().severity()) < 0;
+            next.add(
+                    known == null || worse
+                            ? new Entry(finding, facts.now(), true, null)
+                            : new Entry(finding, known.since(), true, known.dismissal()));
+        });
+        next.sort(WORST_FIRST);
+        return next;
+    }
+
+    Optional<Entry> find(String id) {
+        return entries.stream().filter(entry -> entry.finding().id().equals(id)).findFirst();
+    }
+
+    /** With null, the finding is shown again. */
+    Review dismissing(Entry entry, Dismissal dismissal) {
+        Entry changed = new Entry(entry.finding(), entry.since(), entry.confirmed(), dismissal);
+        return new Review(
+                entries.stream().map(one -> one.equals(entry) ? changed : one).toList(), memory);
+    }
+
+    /** After a fix. A flapping site's count starts again. */
+    Review without(Finding finding, Instant now) {
+        Map<String, Instant> seen = new TreeMap<>(memory.seen());
+        if (finding.kind() == FindingKind.EDGE_SITE_FLAPPING) {
+            seen.put(finding.target().id(), now);
+        }
+        return new Review(
+                entries.stream()
+                        .filter(entry -> !entry.finding().key().equals(finding.key()))
+                        .toList(),
+                new Memory(memory.counting(), memory.marks(), seen));
+    }
+}

@@ -1,0 +1,29 @@
+package io.penstock.controlplane.monitoring.advisor;
+
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.web.Durations;
+import java.time.Duration;
+
+/** Reads a duration field of a body. */
+public final class Spans {
+    private Spans() {}
+
+    public static Duration within(String field, String text, Duration shortest, Duration longest) {
+        Duration span;
+        try {
+            span = Durations.parse(text.strip());
+        } catch (IllegalArgumentException malformed) {
+            throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, "duration", malformed.getMessage());
+        }
+        if (span.compareTo(shortest) < 0 || span.compareTo(longest) > 0) {
+            throw ProblemException.invalidField(
+                    ErrorCode.VALIDATION_FAILED, field, "range", "from " + text(shortest) + " to " + text(longest));
+        }
+        return span;
+    }
+
+    public static String text(Duration span) {
+        return Durations.format(span.toNanos());
+    }
+}

@@ -1,0 +1,262 @@
+package io.penstock.controlplane.monitoring.advisor;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.activity.sample.ConsumerSample;
+import io.penstock.controlplane.activity.sample.StreamSample;
+import io.penstock.controlplane.delivery.deadletter.DeadLetterPlaces;
+import io.penstock.controlplane.monitoring.advisor.Finding.Evidence;
+import io.penstock.controlplane.monitoring.advisor.Finding.Severity;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.LongStream;
+
+/** The findings on the limits of one stream. Pure. */
+final class StreamRules {
+    private static final long SMALLEST_BYTE_LIMIT = 50_000_000;
+
+    private final Thresholds thresholds;
+    private final StreamSample stream;
+    private final JsonNode config;
+    private final JsonNode state;
+    private final Target target;
+    private final boolean takesDeadLetters;
+
+    StreamRules(Thresholds thresholds, StreamSample stream, boolean takesDeadLetters) {
+        this.takesDeadLetters = takesDeadLetters;
+        this.thresholds = thresholds;
+        this.stream = stream;
+        this.config = stream.info().path("config");
+        this.state = stream.info().path("state");
+        this.target = Target.ofStream(stream.name());
+    }
+
+    static boolean keepsDeadLetters(StreamSample stream) {
+        return stream.info().at("/config/metadata").has(DeadLetterPlaces.MARK);
+    }
+
+    /** A round number that is at least twice what the stream holds. */
+    private static long byteLimitFor(StreamSample stream) {
+        long least = Math.max(
+                SMALLEST_BYTE_LIMIT, 2 * stream.info().at("/state/bytes").asLong());
+        return LongStream.iterate(1, power -> power * 10)
+                .flatMap(power -> LongStream.of(power, 2 * power, 5 * power))
+                .filter(limit -> limit >= least)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** Buckets are left alone: their clients wait for acknowledgements, and dropping old revisions is their purpose. */
+    void check(Trends trends, Verdicts verdicts) {
+        if (target.type() != Target.Type.STREAM || config.path("sealed").asBoolean()) {
+            return;
+        }
+        if (limit("max_bytes") <= 0 && !keepsDeadLetters(stream)) {
+            verdicts.found(noByteLimit());
+        }
+        // A first byte limit or more replicas do not end a loss that the limit on messages causes.
+        Object limits = List.of(stream.info().path("created"), config.path("discard"), bindingLimits());
+        Trends.Counter dropped = new Trends.Counter("dropped", target, limits);
+        Trends.Counter refused = new Trends.Counter("refused", target, limits);
+        JsonNode status = stream.status();
+        if (status.isObject() && stream.consumersComplete()) {
+            dropping(trends, dropped).ifPresent(verdicts::found);
+        } else {
+            trends.unread(dropped);
+            verdicts.undecided(FindingKind.DROPPING_UNREAD, target, basis());
+        }
+        if (status.isObject()) {
+            refusing(trends.observe(
+                            refused,
+                            status,
+                            status.path("refused_without_reply").asLong()))
+                    .ifPresent(verdicts::found);
+        } else {
+            trends.unread(refused);
+            verdicts.undecided(FindingKind.REFUSED_PUBLISHES, target, basis());
+        }
+    }
+
+    private Finding noByteLimit() {
+        // Work queues, interest streams and dead-letter streams hold only messages that are still needed.
+        boolean drops = !refusesWhenFull() && keepsReadMessages() && !takesDeadLetters;
+        List<Fix> fixes = new ArrayList<>(List.of(byteLimit("set_byte_limit", "Limit it to ", drops)));
+        if (drops && stream.consumers().stream().anyMatch(ConsumerRules::isDurable)) {
+            fixes.add(byteLimit("refuse_beyond_limit", "Refuse messages beyond ", false));
+        }
+        return finding(
+                FindingKind.NO_BYTE_LIMIT,
+                Severity.INFO,
+                "The stream has no byte limit",
+                "It can grow until the account's storage is full, and then the account's other streams refuse messages too.",
+                List.of(
+                        Evidence.bytes("Stored", state.path("bytes").asLong()),
+                        Evidence.count("Messages", state.path("messages").asLong())),
+                "Choose a size that holds the longest backlog that you expect.",
+                fixes);
+    }
+
+    private Fix byteLimit(String id, String label, boolean drops) {
+        long bytes = byteLimitFor(stream);
+        List<Fix.Change> changes =
+                new ArrayList<>(List.of(new Fix.Change("max_bytes", "unlimited", Figures.bytes(bytes))));
+        ObjectNode body = Fix.newBody().put("max_bytes", bytes);
+        if (!drops && !refusesWhenFull()) {
+            changes.add(new Fix.Change("discard", "old", "new"));
+            body.put("discard", "new");
+        }
+        return new Fix(
+                id,
+                Fix.Action.UPDATE_STREAM,
+                label + Figures.bytes(bytes),
+                "The limit is reserved from the account's storage. Nothing is removed now; when the stream is full, "
+                        + (drops ? "its oldest messages are dropped, read or not." : "new messages are refused."),
+                changes,
+                body);
+    }
+
+    private Optional<Finding> dropping(Trends trends, Trends.Counter counter) {
+        long discarded = stream.status().path("discarded").asLong();
+        boolean bounded = !refusesWhenFull() && (limit("max_bytes") > 0 || limit("max_msgs") > 0);
+        Optional<ConsumerSample> last = stream.consumers().stream()
+                .filter(one -> bounded && ConsumerRules.isDurable(one) && missed(one) > 0)
+                .max(Comparator.comparingLong(this::missed));
+        long grown = trends.growth(counter, stream.status(), discarded);
+        // These streams hold only what is still needed, so every dropped message was unread.
+        long unread = bounded && !keepsReadMessages()
+                ? grown
+                : Math.min(grown, last.map(this::missed).orElse(0L));
+        long recent = trends.observe(counter, stream.status(), discarded, unread);
+        if (recent == 0) {
+            return Optional.empty();
+        }
+        Fix refuse = new Fix(
+                "refuse_new",
+                Fix.Action.UPDATE_STREAM,
+                "Refuse new messages instead",
+                "A full stream then keeps what it has, and publishers get an error. "
+                        + (keepsReadMessages()
+                                ? "Acknowledgements free no room in this stream: it stays full until messages expire or are purged."
+                                : "Room returns as consumers acknowledge."),
+                List.of(new Fix.Change("discard", "old", "new")),
+                Fix.newBody().put("discard", "new"));
+        return Optional.of(finding(
+                FindingKind.DROPPING_UNREAD,
+                Severity.CRITICAL,
+                "Unread messages are being dropped",
+                "The stream is full and has discard: old. In the last %s it dropped %s that %s had not read."
+                        .formatted(
+                                Figures.span(thresholds.window()),
+                                Figures.count(recent, "message"),
+                                last.map(ConsumerSample::name).orElse("a consumer")),
+                withFill(Evidence.count("Dropped unread in " + Figures.span(thresholds.window()), recent)),
+                "More room only buys time if the consumer is slower than the publishers. The count includes messages outside a consumer's filter.",
+                keepsReadMessages() ? List.of(moreRoom(), refuse) : List.of(refuse, moreRoom())));
+    }
+
+    /** How many sequences before the stream's first one the consumer never got. */
+    private long missed(ConsumerSample consumer) {
+        JsonNode info = consumer.info();
+        boolean filtered = info.path("config").hasNonNull("filter_subject")
+                || info.path("config").hasNonNull("filter_subjects");
+        // A filtered consumer that is up to date may stand far back, at the last message that matched.
+        if (info.path("num_pending").asLong() == 0
+                || (filtered && info.path("num_waiting").asLong() > 0 && !isWindowFull(info))) {
+            return 0;
+        }
+        return state.path("first_seq").asLong()
+                - 1
+                - info.at("/delivered/stream_seq").asLong();
+    }
+
+    private static boolean isWindowFull(JsonNode info) {
+        long most = info.at("/config/max_ack_pending").asLong();
+        return most > 0 && info.path("num_ack_pending").asLong() >= most;
+    }
+
+    private Optional<Finding> refusing(long refused) {
+        if (refused == 0) {
+            return Optional.empty();
+        }
+        boolean bounded = refusesWhenFull() && (limit("max_bytes") > 0 || limit("max_msgs") > 0);
+        return Optional.of(finding(
+                FindingKind.REFUSED_PUBLISHES,
+                Severity.CRITICAL,
+                "Publishers lose messages without knowing",
+                "In the last %s the stream refused %s that asked for no acknowledgement."
+                        .formatted(Figures.span(thresholds.window()), Figures.count(refused, "message")),
+                withFill(Evidence.count("Refused in " + Figures.span(thresholds.window()), refused)),
+                (bounded ? "" : "Check the account's storage, max_msg_size and the limit for each subject. ")
+                        + "Publish with JetStream, so that a publisher hears of a refusal and can retry.",
+                bounded ? List.of(moreRoom()) : List.of()));
+    }
+
+    /** Of max_bytes and max_msgs, the one that the stream is closer to. */
+    private String nearestLimit() {
+        double bytes = limit("max_bytes") > 0 ? state.path("bytes").asDouble() / (double) limit("max_bytes") : -1;
+        double messages = limit("max_msgs") > 0 ? state.path("messages").asDouble() / (double) limit("max_msgs") : -1;
+        return messages >= bytes ? "max_msgs" : "max_bytes";
+    }
+
+    private List<Long> bindingLimits() {
+        return List.of(limit("max_msgs"), "max_bytes".equals(nearestLimit()) ? limit("max_bytes") : 0);
+    }
+
+    private Fix moreRoom() {
+        String field = nearestLimit();
+        long next = 2 * Math.min(limit(field), Long.MAX_VALUE / 2);
+        java.util.function.LongFunction<String> words = "max_bytes".equals(field) ? Figures::bytes : Figures::count;
+        return new Fix(
+                "raise_limit",
+                Fix.Action.UPDATE_STREAM,
+                "Raise " + field + " to " + words.apply(next),
+                "The stream gets more room, from the account's storage. Nothing is removed, and lost messages do not come back.",
+                List.of(new Fix.Change(field, words.apply(limit(field)), words.apply(next))),
+                Fix.newBody().put(field, next));
+    }
+
+    private List<Evidence> withFill(Evidence first) {
+        List<Evidence> evidence = new ArrayList<>(List.of(first));
+        boolean bytes = "max_bytes".equals(nearestLimit());
+        evidence.add(
+                bytes
+                        ? Evidence.bytes("Stored", state.path("bytes").asLong())
+                        : Evidence.count("Messages", state.path("messages").asLong()));
+        if (limit(nearestLimit()) > 0) {
+            evidence.add(
+                    bytes
+                            ? Evidence.bytes("max_bytes", limit("max_bytes"))
+                            : Evidence.count("max_msgs", limit("max_msgs")));
+        }
+        return evidence;
+    }
+
+    private boolean refusesWhenFull() {
+        return "new".equals(config.path("discard").asText());
+    }
+
+    private boolean keepsReadMessages() {
+        return "limits".equals(config.path("retention").asText("limits"));
+    }
+
+    private long limit(String field) {
+        return config.path(field).asLong();
+    }
+
+    private String basis() {
+        return Basis.of(stream.info());
+    }
+
+    private Finding finding(
+            FindingKind kind,
+            Severity severity,
+            String title,
+            String summary,
+            List<Evidence> evidence,
+            String advice,
+            List<Fix> fixes) {
+        return new Finding(kind, severity, target, title, summary, evidence, advice, fixes, basis());
+    }
+}

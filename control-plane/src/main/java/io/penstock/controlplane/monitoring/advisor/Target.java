@@ -1,0 +1,97 @@
+package io.penstock.controlplane.monitoring.advisor;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.penstock.controlplane.activity.sample.StreamSample;
+import io.penstock.controlplane.streams.stream.StreamKind;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/**
+ * What a finding or an alert is about.
+ *
+ * @param stream of a stream, a bucket or a consumer; else null
+ * @param id of an edge site or a credential's issuance; else null
+ */
+public record Target(Type type, String name, String stream, String id) {
+    public enum Type {
+        ACCOUNT,
+        STREAM,
+        KV_BUCKET,
+        OBJECT_BUCKET,
+        CONSUMER,
+        EDGE_SITE,
+        CREDENTIAL;
+
+        @JsonValue
+        public String code() {
+            return Codes.of(this);
+        }
+    }
+
+    public static Target account() {
+        return new Target(Type.ACCOUNT, "account", null, null);
+    }
+
+    public static Target ofStream(String stream) {
+        StreamKind kind = StreamKind.of(stream);
+        Type type = switch (kind) {
+            case STREAM -> Type.STREAM;
+            case KV_BUCKET -> Type.KV_BUCKET;
+            case OBJECT_BUCKET -> Type.OBJECT_BUCKET;
+        };
+        return new Target(type, kind.name(stream), stream, null);
+    }
+
+    public static Target ofConsumer(String stream, String consumer) {
+        return new Target(Type.CONSUMER, consumer, stream, null);
+    }
+
+    /** Tells the target from the account's others, also after a rename. */
+    public String key() {
+        return type.code() + " " + (id != null ? id : stream + " " + name);
+    }
+
+    public String words() {
+        return switch (type) {
+            case ACCOUNT -> "the account";
+            case STREAM -> "stream " + name;
+            case KV_BUCKET, OBJECT_BUCKET -> "bucket " + name;
+            case CONSUMER -> "consumer " + name + " of " + stream;
+            case EDGE_SITE -> "edge site " + name;
+            case CREDENTIAL -> "credential " + name;
+        };
+    }
+
+    /** The target's page in the console, below its account's. */
+    public String consolePath() {
+        return switch (type) {
+            case ACCOUNT -> "";
+            case STREAM -> "/streams/" + segment(name);
+            case KV_BUCKET -> "/kv/" + segment(name);
+            case OBJECT_BUCKET -> "/objects/" + segment(name);
+            case CONSUMER -> "/streams/" + segment(stream) + "/consumers/" + segment(name);
+            case EDGE_SITE -> "/edge-sites/" + id;
+            case CREDENTIAL -> "/credentials";
+        };
+    }
+
+    private static String segment(String name) {
+        return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    /** Whether the sample shows the state of this stream or consumer, or proves that it is gone. */
+    public boolean isKnownIn(SampleIndex sample) {
+        if (stream == null) {
+            return true;
+        }
+        Optional<StreamSample> found = sample.stream(stream);
+        if (found.isEmpty()) {
+            return sample.sample().streamsComplete();
+        }
+        return found.get().hasState()
+                && (type != Type.CONSUMER
+                        || found.get().consumersComplete()
+                        || sample.consumer(stream, name).isPresent());
+    }
+}

@@ -1,0 +1,101 @@
+package io.penstock.controlplane.monitoring.alert;
+
+import io.penstock.controlplane.monitoring.advisor.Codes;
+import io.penstock.controlplane.monitoring.advisor.FindingKind;
+import io.penstock.controlplane.monitoring.advisor.StoredJson;
+import io.penstock.controlplane.monitoring.advisor.Target;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.controlplane.platform.web.Paging;
+import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.UriInfo;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+
+/** An account's alerts, open and resolved. */
+@Path("/v1/accounts/{account}/alerts")
+@Produces("application/json")
+@RunOnVirtualThread
+public class AlertResource {
+    private final AccountAccess access;
+    private final AlertRepository rows;
+    private final StoredJson json;
+    private final Paging paging;
+
+    AlertResource(AccountAccess access, AlertRepository rows, StoredJson json, Paging paging) {
+        this.access = access;
+        this.rows = rows;
+        this.json = json;
+        this.paging = paging;
+    }
+
+    /** An alert as it is shown and sent. */
+    public record Alert(
+            String id,
+            String accountId,
+            String ruleId,
+            String ruleName,
+            String kind,
+            Target target,
+            String state,
+            String title,
+            String detail,
+            Instant since,
+            Instant firedAt,
+            Instant resolvedAt,
+            String resolution) {}
+
+    @GET
+    @Requires(Permission.STREAMS_READ)
+    public Paging.Page<Alert> list(
+            @PathParam("account") String account, @QueryParam("filter[state]") String state, @Context UriInfo uri) {
+        Window window = paging.window(uri);
+        List<AlertEntity.State> states = states(state);
+        return access.require(account, Permission.STREAMS_READ, (scope, _) -> {
+            List<String> hidden = Arrays.stream(FindingKind.values())
+                    .filter(kind -> !scope.rights().allows(kind.read(), scope.projectId()))
+                    .map(FindingKind::code)
+                    .toList();
+            return paging.page(
+                    window, rows.newest(scope, account, states, hidden, window), row -> row.id, row -> view(row, json));
+        });
+    }
+
+    static Alert view(AlertEntity row, StoredJson json) {
+        return new Alert(
+                row.id,
+                row.accountId,
+                row.ruleId,
+                row.ruleName,
+                row.kind,
+                json.read(row.target, Target.class),
+                Codes.of(row.state),
+                row.title,
+                row.detail,
+                row.since,
+                row.firedAt,
+                row.resolvedAt,
+                Codes.of(row.resolution));
+    }
+
+    private static List<AlertEntity.State> states(String filter) {
+        if (filter == null) {
+            return List.of(AlertEntity.State.values());
+        }
+        return "open".equals(filter)
+                ? List.of(AlertEntity.State.PENDING, AlertEntity.State.FIRING)
+                : List.of(Codes.find(AlertEntity.State.class, filter)
+                        .orElseThrow(() ->
+                                ProblemException.invalidQuery("filter[state]", "open, pending, firing or resolved")));
+    }
+}

@@ -1,0 +1,68 @@
+package io.penstock.controlplane.monitoring.alert;
+
+import io.penstock.controlplane.platform.tenancy.TenantEntity;
+import jakarta.persistence.Column;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EnumType;
+import jakarta.persistence.Enumerated;
+import jakarta.persistence.Table;
+import jakarta.persistence.Version;
+import java.time.Instant;
+
+/** Where an organisation's notices go. */
+@Entity
+@Table(name = "notification_channel")
+public class ChannelEntity extends TenantEntity {
+    public enum Type {
+        EMAIL,
+        WEBHOOK,
+        SLACK,
+        PAGERDUTY
+    }
+
+    public String name;
+
+    /** EMAIL or WEBHOOK, the only types that the previous release can read. */
+    @Enumerated(EnumType.STRING)
+    private Type type;
+
+    /** SLACK or PAGERDUTY for a webhook in that format; else null. */
+    @Enumerated(EnumType.STRING)
+    private Type format;
+
+    /** The e-mail address or the URL; of Slack's URL only the origin. */
+    public String target;
+
+    public boolean enabled;
+
+    /** A webhook's signing key, Slack's URL or PagerDuty's routing key, sealed. */
+    public byte[] secret;
+
+    /** Of the code that was last mailed to the address. */
+    @Column(name = "code_mac")
+    public byte[] codeMac;
+
+    @Column(name = "code_expires_at")
+    public Instant codeExpiresAt;
+
+    /** Whether the code was entered. A member's address needs none. */
+    public boolean confirmed;
+
+    @Version
+    public long version;
+
+    @Column(name = "created_at", updatable = false)
+    public Instant createdAt;
+
+    @Column(name = "updated_at")
+    public Instant updatedAt;
+
+    Type type() {
+        return format == null ? type : format;
+    }
+
+    void type(Type type) {
+        this.type = type == Type.EMAIL ? Type.EMAIL : Type.WEBHOOK;
+        format = type == this.type ? null : type;
+    }
+}

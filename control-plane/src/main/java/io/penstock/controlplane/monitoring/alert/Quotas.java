@@ -1,0 +1,69 @@
+package io.penstock.controlplane.monitoring.alert;
+
+import io.penstock.controlplane.monitoring.advisor.Codes;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.persistence.EntityManager;
+import java.time.Clock;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+
+/** Counts what an organisation sends in a day, in the caller's transaction. */
+@ApplicationScoped
+class Quotas {
+    private final EntityManager database;
+    private final AlertLimits limits;
+    private final Clock clock;
+
+    enum Kind {
+        MAILS,
+        WEBHOOKS,
+        CONFIRMATIONS;
+
+        static Kind of(ChannelEntity channel) {
+            return channel.type() == ChannelEntity.Type.EMAIL ? MAILS : WEBHOOKS;
+        }
+    }
+
+    Quotas(EntityManager database, AlertLimits limits, Clock clock) {
+        this.database = database;
+        this.limits = limits;
+        this.clock = clock;
+    }
+
+    /** False when the day's quota is used up. */
+    boolean take(String orgId, Kind kind) {
+        return most(kind) > 0
+                && database.createNativeQuery(
+                                        "insert into alert_quota as q (org_id, kind, day, used) values (?1, ?2, ?3, 1)"
+                                                + " on conflict (org_id, kind) do update set day = greatest(q.day, excluded.day),"
+                                                + " used = case when q.day < excluded.day then 1 else q.used + 1 end"
+                                                + " where q.day < excluded.day or q.used < ?4")
+                                .setParameter(1, orgId)
+                                .setParameter(2, kind.name())
+                                .setParameter(3, LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC))
+                                .setParameter(4, most(kind))
+                                .executeUpdate()
+                        == 1;
+    }
+
+    void require(String orgId, Kind kind) {
+        if (!take(orgId, kind)) {
+            throw ProblemException.of(
+                    ErrorCode.QUOTA_EXCEEDED, "Not sent: " + exhausted(kind) + ". Try again tomorrow.");
+        }
+    }
+
+    String exhausted(Kind kind) {
+        return "the organisation has sent its " + most(kind) + " " + Codes.of(kind) + " of this day (UTC)";
+    }
+
+    private int most(Kind kind) {
+        return switch (kind) {
+            case MAILS -> limits.mailsPerDay();
+            case WEBHOOKS -> limits.webhooksPerDay();
+            case CONFIRMATIONS -> limits.confirmationsPerDay();
+        };
+    }
+}

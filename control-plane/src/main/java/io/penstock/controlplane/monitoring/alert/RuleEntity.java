@@ -1,0 +1,35 @@
+package io.penstock.controlplane.monitoring.alert;
+
+import io.penstock.controlplane.platform.tenancy.TenantEntity;
+import jakarta.persistence.Column;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Table;
+import jakarta.persistence.Version;
+import java.time.Instant;
+import java.util.List;
+
+/** When an account's alerts fire, and where they go. */
+@Entity
+@Table(name = "alert_rule")
+public class RuleEntity extends TenantEntity {
+    @Column(name = "account_id", updatable = false)
+    public String accountId;
+
+    public String name;
+    public boolean enabled;
+
+    /** JSON of {@link Condition}. */
+    public String condition;
+
+    @Column(name = "channel_ids")
+    public List<String> channelIds;
+
+    @Version
+    public long version;
+
+    @Column(name = "created_at", updatable = false)
+    public Instant createdAt;
+
+    @Column(name = "updated_at")
+    public Instant updatedAt;
+}

@@ -1,0 +1,319 @@
+package io.penstock.controlplane.monitoring.alert;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.monitoring.advisor.AdvisorStates;
+import io.penstock.controlplane.monitoring.advisor.Codes;
+import io.penstock.controlplane.monitoring.advisor.FindingKind;
+import io.penstock.controlplane.monitoring.advisor.StoredJson;
+import io.penstock.controlplane.monitoring.history.Samples;
+import io.penstock.controlplane.platform.audit.Audit;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.tenancy.Locator;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.controlplane.platform.web.Idempotency;
+import io.penstock.controlplane.platform.web.Ids;
+import io.penstock.controlplane.platform.web.Names;
+import io.penstock.controlplane.platform.web.Paging;
+import io.penstock.controlplane.platform.web.RequestInfo;
+import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.controlplane.platform.web.Shown;
+import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.controlplane.tenants.account.AccountEntity;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.validation.constraints.NotNull;
+import jakarta.validation.constraints.Pattern;
+import jakarta.validation.constraints.Size;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.HeaderParam;
+import jakarta.ws.rs.PATCH;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.UriInfo;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** An account's alert rules. */
+@Path("/v1")
+@Produces("application/json")
+@RunOnVirtualThread
+public class RuleResource {
+    private static final int MAX_CHANNELS = 5;
+    private static final String PATH = "/v1/alert-rules/";
+
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final Locator locator;
+    private final AccountAccess access;
+    private final RuleRepository rows;
+    private final ChannelRepository channels;
+    private final AdvisorStates advisor;
+    private final Alerting alerting;
+    private final RuleWarnings warnings;
+    private final Samples samples;
+    private final AlertLimits limits;
+    private final StoredJson json;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Idempotency idempotency;
+    private final Audit audit;
+    private final Ids ids;
+    private final Clock clock;
+
+    RuleResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            Locator locator,
+            AccountAccess access,
+            RuleRepository rows,
+            ChannelRepository channels,
+            AdvisorStates advisor,
+            Alerting alerting,
+            RuleWarnings warnings,
+            Samples samples,
+            AlertLimits limits,
+            StoredJson json,
+            Paging paging,
+            Bodies bodies,
+            Idempotency idempotency,
+            Audit audit,
+            Ids ids,
+            Clock clock) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.locator = locator;
+        this.access = access;
+        this.rows = rows;
+        this.channels = channels;
+        this.advisor = advisor;
+        this.alerting = alerting;
+        this.warnings = warnings;
+        this.samples = samples;
+        this.limits = limits;
+        this.json = json;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.idempotency = idempotency;
+        this.audit = audit;
+        this.ids = ids;
+        this.clock = clock;
+    }
+
+    /** A rule as it is shown. */
+    public record AlertRule(
+            String id,
+            String accountId,
+            String name,
+            boolean enabled,
+            List<String> findings,
+            String metric,
+            String stream,
+            String consumer,
+            String operator,
+            Long threshold,
+            Integer thresholdPercent,
+            String duration,
+            List<String> channelIds,
+            List<String> warnings,
+            Instant createdAt,
+            Instant updatedAt,
+            String etag)
+            implements Shown {}
+
+    /** A rule's fields. The numbers are decimals so that a fraction is refused and not cut off. */
+    public record AlertRuleCreate(
+            @NotNull(message = "a name is needed") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
+            String name,
+
+            Boolean enabled,
+            List<String> findings,
+            String metric,
+            String stream,
+            String consumer,
+            String operator,
+            BigDecimal threshold,
+            BigDecimal thresholdPercent,
+            String duration,
+
+            @Size(max = MAX_CHANNELS, message = "at most " + MAX_CHANNELS + " channels")
+            List<String> channelIds) {}
+
+    @GET
+    @Requires(Permission.STREAMS_READ)
+    @Path("/accounts/{account}/alert-rules")
+    public Paging.Page<AlertRule> list(@PathParam("account") String account, @Context UriInfo uri) {
+        Window window = paging.window(uri);
+        List<RuleEntity> found = access.require(
+                account, Permission.STREAMS_READ, (scope, _) -> rows.window(scope, "accountId", account, window));
+        Function<Condition, List<String>> warned = warnings.about(
+                access.require(account, Permission.STREAMS_READ).orgId(),
+                account,
+                found.stream().map(this::condition).toList());
+        return paging.page(window, found, row -> row.id, row -> view(row, warned));
+    }
+
+    @POST
+    @Requires(Permission.STREAMS_WRITE)
+    @Path("/accounts/{account}/alert-rules")
+    @Consumes("application/json")
+    public Response create(@PathParam("account") String account, byte[] body) {
+        AlertRuleCreate form = bodies.read(body, AlertRuleCreate.class);
+        Function<Condition, List<String>> warned = warnings.about(
+                access.require(account, Permission.STREAMS_WRITE).orgId(), account, List.of(RuleForms.condition(form)));
+        return idempotency.once(
+                body,
+                () -> change(account, (scope, _) -> {
+                    if (rows.countLiving(scope.orgId()) >= limits.rules()) {
+                        throw ProblemException.of(
+                                ErrorCode.STATE_CONFLICT,
+                                "An organisation has at most " + limits.rules() + " alert rules. Delete one first.");
+                    }
+                    RuleEntity row = new RuleEntity();
+                    row.id = ids.next("rule");
+                    row.orgId = scope.orgId();
+                    row.accountId = account;
+                    row.createdAt = clock.instant();
+                    row.updatedAt = row.createdAt;
+                    fill(row, form);
+                    rows.persistAndFlush(row);
+                    locator.add(row.id, row.orgId, account);
+                    record(scope, "created", row);
+                    return idempotency.settle(Idempotency.Answer.created(PATH, view(row, warned)));
+                }));
+    }
+
+    @GET
+    @Requires(Permission.STREAMS_READ)
+    @Path("/alert-rules/{rule}")
+    public Response get(@PathParam("rule") String id) {
+        return answer(access.require(accountOf(id), Permission.STREAMS_READ, (scope, _) -> rows.get(scope, id)));
+    }
+
+    @PATCH
+    @Requires(Permission.STREAMS_WRITE)
+    @Path("/alert-rules/{rule}")
+    @Consumes({"application/merge-patch+json", "application/json"})
+    public Response update(@PathParam("rule") String id, @HeaderParam("If-Match") String ifMatch, byte[] body) {
+        ObjectNode patch = bodies.object(body);
+        return answer(change(accountOf(id), (scope, owner) -> {
+            RuleEntity row = rows.get(scope, id);
+            Etags.check(ifMatch, Etags.ofVersion(row.version));
+            ObjectNode before = fields(row);
+            fill(
+                    row,
+                    bodies.read(
+                            before.deepCopy().setAll(patch).toString().getBytes(StandardCharsets.UTF_8),
+                            AlertRuleCreate.class));
+            if (!fields(row).equals(before)) {
+                row.updatedAt = clock.instant();
+                rows.flush();
+                alerting.ruleChanged(owner, row, !row.enabled);
+                record(scope, "updated", row);
+            }
+            return row;
+        }));
+    }
+
+    @DELETE
+    @Requires(Permission.STREAMS_WRITE)
+    @Path("/alert-rules/{rule}")
+    public Response delete(@PathParam("rule") String id, @HeaderParam("If-Match") String ifMatch) {
+        return change(accountOf(id), (scope, owner) -> {
+            RuleEntity row = rows.get(scope, id);
+            Etags.check(ifMatch, Etags.ofVersion(row.version));
+            alerting.ruleChanged(owner, row, true);
+            rows.delete(row);
+            locator.remove(id);
+            record(scope, "deleted", row);
+            return Response.noContent().build();
+        });
+    }
+
+    private <T> T change(String account, BiFunction<Scope, AccountEntity, T> work) {
+        samples.wake(access.require(account, Permission.STREAMS_WRITE).orgId(), account);
+        return access.require(account, Permission.STREAMS_WRITE, (scope, owner) -> {
+            // A check takes the locks in this order too.
+            advisor.lock(scope, account);
+            channels.lock(scope.orgId());
+            return work.apply(scope, owner);
+        });
+    }
+
+    private void fill(RuleEntity row, AlertRuleCreate form) {
+        Set<String> known = channels.list("orgId", row.orgId).stream()
+                .map(channel -> channel.id)
+                .collect(Collectors.toSet());
+        List<String> wanted = Objects.requireNonNullElse(form.channelIds(), List.<String>of()).stream()
+                .distinct()
+                .toList();
+        RuleForms.refuseIf(!known.containsAll(wanted), "channel_ids", "the organisation has no such channel");
+        row.condition = RuleForms.condition(form).stored(json);
+        row.name = form.name();
+        row.enabled = !Boolean.FALSE.equals(form.enabled());
+        row.channelIds = wanted;
+    }
+
+    /** The fields that a request can set. */
+    private ObjectNode fields(RuleEntity row) {
+        return json.read(json.write(view(row, _ -> List.of())), ObjectNode.class)
+                .without(List.of("id", "account_id", "warnings", "created_at", "updated_at", "etag"));
+    }
+
+    private void record(Scope scope, String verb, RuleEntity row) {
+        audit.success(scope, "alert_rule." + verb, PATH + row.id, Map.of("name", row.name, "rule", fields(row)));
+    }
+
+    private Response answer(RuleEntity row) {
+        return Etags.answer(view(row, warnings.about(row.orgId, row.accountId, List.of(condition(row)))));
+    }
+
+    private Condition condition(RuleEntity row) {
+        return Condition.read(row.condition, json);
+    }
+
+    private AlertRule view(RuleEntity row, Function<Condition, List<String>> warned) {
+        Condition condition = condition(row);
+        return new AlertRule(
+                row.id,
+                row.accountId,
+                row.name,
+                row.enabled,
+                condition.findings().stream().map(FindingKind::code).toList(),
+                Codes.of(condition.metric()),
+                condition.stream(),
+                condition.consumer(),
+                condition.below() ? "below" : "above",
+                condition.threshold(),
+                condition.thresholdPercent(),
+                condition.duration(),
+                row.channelIds,
+                warned.apply(condition),
+                row.createdAt,
+                row.updatedAt,
+                Etags.ofVersion(row.version));
+    }
+
+    private String accountOf(String id) {
+        return tenancy.onResource(request.principal(), id, scope -> rows.get(scope, id).accountId);
+    }
+}

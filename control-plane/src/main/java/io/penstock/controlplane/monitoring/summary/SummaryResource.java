@@ -1,0 +1,224 @@
+package io.penstock.controlplane.monitoring.summary;
+
+import io.penstock.controlplane.activity.sample.ConsumerSummary;
+import io.penstock.controlplane.activity.sample.Health;
+import io.penstock.controlplane.activity.sample.Snapshot;
+import io.penstock.controlplane.activity.sample.StreamSummary;
+import io.penstock.controlplane.monitoring.summary.StreamLists.View;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.controlplane.platform.web.Paging;
+import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.controlplane.streams.stream.StreamAccess;
+import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.ws.rs.DefaultValue;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.UriInfo;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
+/** An account's streams and consumers with their health. */
+@Path("/v1")
+@Produces("application/json")
+@RunOnVirtualThread
+public class SummaryResource {
+    /** Rows of each list of the overview. */
+    private static final int TOP = 8;
+
+    private final AccountAccess access;
+    private final StreamAccess streams;
+    private final CurrentState current;
+    private final Paging paging;
+
+    /** Where the rows come from, and how many the account has. */
+    public record SampleInfo(Instant takenAt, boolean live, boolean complete, long streams, long consumers) {}
+
+    public record StreamCounts(long streams, long needsLook, long workqueue, long noConsumer, long buckets) {}
+
+    /** Sums over some streams; those without a leader add nothing. */
+    public record StreamTotals(String messages, long bytes, Double inRate, long withoutLeader) {}
+
+    public record ConsumerCounts(long consumers, long needsLook, long held) {}
+
+    public record StreamSummaryPage(
+            List<StreamSummary> data,
+            Paging.Links page,
+            long total,
+            StreamCounts counts,
+            StreamTotals totals,
+            SampleInfo sample) {}
+
+    public record ConsumerSummaryPage(
+            List<ConsumerSummary> data, Paging.Links page, long total, ConsumerCounts counts, SampleInfo sample) {}
+
+    /** The fields on consumers are null without the right to see consumers. */
+    public record AccountOverview(
+            SampleInfo sample,
+            StreamTotals totals,
+            List<StreamSummary> busiestStreams,
+            List<StreamSummary> streamsFurthestBehind,
+            long streamsWithConsumers,
+            List<StreamSummary> streamsWithProblems,
+            long streamsWithProblemsCount,
+            List<ConsumerSummary> consumersNeedingLook,
+            Long consumersNeedingLookCount) {}
+
+    SummaryResource(AccountAccess access, StreamAccess streams, CurrentState current, Paging paging) {
+        this.access = access;
+        this.streams = streams;
+        this.current = current;
+        this.paging = paging;
+    }
+
+    @GET
+    @Path("/accounts/{account}/stream-summaries")
+    @Requires(Permission.STREAMS_READ)
+    public StreamSummaryPage streams(
+            @PathParam("account") String account,
+            @QueryParam("filter[view]") @DefaultValue("streams") String view,
+            @QueryParam("filter[text]") @DefaultValue("") String text,
+            @QueryParam("sort") @DefaultValue("health") String sort,
+            @Context UriInfo uri) {
+        Window window = paging.window(uri);
+        Predicate<StreamSummary> matches = StreamLists.matching(View.parse(view), text);
+        Comparator<StreamSummary> order = StreamLists.order(sort);
+        Scope scope = access.require(account, Permission.STREAMS_READ);
+
+        CurrentState.Shown shown = current.ofAccount(scope.orgId(), account);
+        List<StreamSummary> all = shown.snapshot().streams();
+        List<StreamSummary> found = select(all, matches, order);
+        Paging.Page<StreamSummary> page = page(window, found);
+        StreamCounts counts = new StreamCounts(
+                View.STREAMS.count(all),
+                View.NEEDS_LOOK.count(all),
+                View.WORKQUEUE.count(all),
+                View.NO_CONSUMER.count(all),
+                View.BUCKETS.count(all));
+        StreamTotals totals = totals(all.stream().filter(View.STREAMS::holds).toList());
+        return new StreamSummaryPage(page.data(), page.page(), found.size(), counts, totals, info(shown));
+    }
+
+    @GET
+    @Path("/accounts/{account}/stream-summaries/{stream}")
+    @Requires(Permission.STREAMS_READ)
+    public StreamSummary stream(@PathParam("account") String account, @PathParam("stream") String stream) {
+        return ofStream(account, stream, Permission.STREAMS_READ)
+                .snapshot()
+                .streams()
+                .getFirst();
+    }
+
+    @GET
+    @Path("/accounts/{account}/consumers")
+    @Requires(Permission.CONSUMERS_READ)
+    public ConsumerSummaryPage consumers(
+            @PathParam("account") String account,
+            @QueryParam("filter[stream]") String stream,
+            @QueryParam("filter[health]") String health,
+            @QueryParam("filter[text]") @DefaultValue("") String text,
+            @QueryParam("sort") @DefaultValue("health") String sort,
+            @Context UriInfo uri) {
+        Window window = paging.window(uri);
+        Predicate<ConsumerSummary> matches = ConsumerLists.matching(health, text);
+        Comparator<ConsumerSummary> order = ConsumerLists.order(sort);
+
+        CurrentState.Shown shown = stream == null
+                ? current.ofAccount(
+                        access.require(account, Permission.CONSUMERS_READ).orgId(), account)
+                : ofStream(account, stream.strip(), Permission.CONSUMERS_READ);
+        List<ConsumerSummary> all = shown.snapshot().consumers();
+        List<ConsumerSummary> found = select(all, matches, order);
+        Paging.Page<ConsumerSummary> page = page(window, found);
+        ConsumerCounts counts = new ConsumerCounts(
+                all.size(),
+                all.stream().filter(row -> row.health().state().needsLook()).count(),
+                all.stream()
+                        .filter(row -> row.health().state() == Health.State.HELD)
+                        .count());
+        return new ConsumerSummaryPage(page.data(), page.page(), found.size(), counts, info(shown));
+    }
+
+    @GET
+    @Path("/accounts/{account}/overview")
+    @Requires(Permission.STREAMS_READ)
+    public AccountOverview overview(@PathParam("account") String account) {
+        Scope scope = access.require(account, Permission.STREAMS_READ);
+        CurrentState.Shown shown = current.ofAccount(scope.orgId(), account);
+        List<StreamSummary> all = shown.snapshot().streams();
+        boolean mayConsumers = scope.rights().allows(Permission.CONSUMERS_READ, scope.projectId());
+
+        List<StreamSummary> consumed = select(
+                all, row -> row.consumerCount() != null && row.consumerCount() > 0, StreamLists.order("-lag_seconds"));
+        List<StreamSummary> troubled = select(
+                all,
+                row -> !row.problems().isEmpty(),
+                Comparator.comparing(row -> row.problems().getFirst().state()));
+        List<ConsumerSummary> stuck = select(
+                shown.snapshot().consumers(), ConsumerLists.matching("needs_look", ""), ConsumerLists.order("health"));
+        return new AccountOverview(
+                info(shown),
+                totals(all),
+                top(select(all, row -> row.inRate() != null && row.inRate() > 0, StreamLists.order("-in_rate"))),
+                top(consumed),
+                consumed.size(),
+                top(troubled),
+                troubled.size(),
+                mayConsumers ? top(stuck) : null,
+                mayConsumers ? Long.valueOf(stuck.size()) : null);
+    }
+
+    private CurrentState.Shown ofStream(String account, String stream, Permission permission) {
+        streams.require(account, stream, permission);
+        return current.ofStream(access.require(account, permission).orgId(), account, stream);
+    }
+
+    /** The cursor is an offset, since most orders follow figures that change between two calls. */
+    private <T> Paging.Page<T> page(Window window, List<T> rows) {
+        int from = Math.min(rows.size(), window.after() == null ? 0 : Integer.parseInt(window.after()));
+        int to = Math.min(rows.size(), from + window.size());
+        return paging.page(window, rows.subList(from, to), to < rows.size() ? Integer.toString(to) : null);
+    }
+
+    private static <T> List<T> select(List<T> rows, Predicate<T> matches, Comparator<T> order) {
+        return rows.stream().filter(matches).sorted(order).toList();
+    }
+
+    private static <T> List<T> top(List<T> rows) {
+        return rows.subList(0, Math.min(TOP, rows.size()));
+    }
+
+    private static StreamTotals totals(List<StreamSummary> rows) {
+        List<StreamSummary> led =
+                rows.stream().filter(row -> row.bytes() != null).toList();
+        return new StreamTotals(
+                Long.toString(sum(led, row -> Order.count(row.messages()))),
+                sum(led, StreamSummary::bytes),
+                led.stream()
+                        .map(StreamSummary::inRate)
+                        .filter(Objects::nonNull)
+                        .reduce(Double::sum)
+                        .orElse(null),
+                rows.size() - led.size());
+    }
+
+    private static long sum(List<StreamSummary> rows, Function<StreamSummary, Long> part) {
+        return rows.stream().mapToLong(part::apply).sum();
+    }
+
+    private static SampleInfo info(CurrentState.Shown shown) {
+        Snapshot snapshot = shown.snapshot();
+        return new SampleInfo(
+                snapshot.time(), shown.live(), snapshot.complete(), snapshot.streamTotal(), snapshot.consumerTotal());
+    }
+}

@@ -1,0 +1,120 @@
+package io.penstock.controlplane.people.identity;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.controlplane.platform.web.Secrets;
+import io.quarkus.scheduler.Scheduled;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.persistence.EntityManager;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+
+/**
+ * Session records: the browser holds 256 random bits, the database their hash and the tokens under AES-256-GCM, bound to that
+ * hash. A stolen database opens no session and yields no token.
+ *
+ * <pre>
+ * tokens = 12 bytes nonce | AES-256-GCM(key "session", nonce, aad = id_hash, json)
+ * </pre>
+ */
+@ApplicationScoped
+public class Sessions {
+    @Inject
+    EntityManager database;
+
+    @Inject
+    Tenancy tenancy;
+
+    @Inject
+    Secrets secrets;
+
+    @Inject
+    ObjectMapper json;
+
+    @Inject
+    Clock clock;
+
+    @ConfigProperty(name = "penstock.session.absolute", defaultValue = "24h")
+    Duration absolute;
+
+    /** What the identity provider gave for a session. Only records of earlier releases are not `plain`: they have Quarkus' encryption too. */
+    public record Tokens(
+            String idToken, String accessToken, String refreshToken, Long expiresIn, String scope, boolean plain) {}
+
+    String open(Tokens tokens) {
+        String id = secrets.token(32);
+        byte[] hash = hash(id);
+        byte[] sealed = seal(hash, tokens);
+        tenancy.anonymous(() -> database.createNativeQuery(
+                        "insert into login_session (id_hash, tokens, created_at, expires_at) values (?1, ?2, ?3, ?4)")
+                .setParameter(1, hash)
+                .setParameter(2, sealed)
+                .setParameter(3, clock.instant())
+                .setParameter(4, clock.instant().plus(absolute))
+                .executeUpdate());
+        return id;
+    }
+
+    /** Replaces the tokens of a session. Its id and its end stay, and one that has ended is not brought back. */
+    void renew(String id, Tokens tokens) {
+        byte[] hash = hash(id);
+        byte[] sealed = seal(hash, tokens);
+        tenancy.anonymous(() -> database.createNativeQuery("update login_session set tokens = ?2 where id_hash = ?1")
+                .setParameter(1, hash)
+                .setParameter(2, sealed)
+                .executeUpdate());
+    }
+
+    Optional<Tokens> find(String id) {
+        byte[] hash = hash(id);
+        List<?> found = tenancy.anonymous(() -> database.createNativeQuery(
+                        "select tokens from login_session where id_hash = ?1 and expires_at > ?2", byte[].class)
+                .setParameter(1, hash)
+                .setParameter(2, clock.instant())
+                .getResultList());
+        return found.isEmpty() ? Optional.empty() : Optional.of(unseal(hash, (byte[]) found.getFirst()));
+    }
+
+    void end(String id) {
+        tenancy.anonymous(() -> database.createNativeQuery("delete from login_session where id_hash = ?1")
+                .setParameter(1, hash(id))
+                .executeUpdate());
+    }
+
+    @Scheduled(every = "10m", delayed = "1m")
+    void forgetExpired() {
+        tenancy.anonymous(() -> database.createNativeQuery("delete from login_session where expires_at < ?1")
+                .setParameter(1, clock.instant())
+                .executeUpdate());
+    }
+
+    private byte[] seal(byte[] hash, Tokens tokens) {
+        try {
+            return secrets.seal("session", hash, json.writeValueAsBytes(tokens));
+        } catch (JsonProcessingException impossible) {
+            throw new IllegalStateException("cannot seal a session", impossible);
+        }
+    }
+
+    private Tokens unseal(byte[] hash, byte[] sealed) {
+        try {
+            return json.readValue(secrets.unseal("session", hash, sealed), Tokens.class);
+        } catch (GeneralSecurityException | IOException damaged) {
+            throw new IllegalStateException(
+                    "a session record cannot be opened; was penstock.session.secret changed?", damaged);
+        }
+    }
+
+    private static byte[] hash(String id) {
+        return Etags.sha256(id.getBytes(StandardCharsets.UTF_8));
+    }
+}

@@ -1,0 +1,38 @@
+package io.penstock.controlplane.people.identity;
+
+import java.util.Optional;
+
+/** The identity provider's users. Calls block and may fail with any runtime exception. */
+public interface UserDirectory {
+    /** A user there. `verified` users can sign in; the others wait for their code, or are gone. */
+    record DirectoryUser(String id, String email, boolean verified) {}
+
+    Optional<DirectoryUser> findByEmail(String email);
+
+    /** Makes a user without a password that cannot sign in yet, and returns its id. */
+    String createUnverified(String email);
+
+    /** Fails with 422 on `password` when it does not meet the policy. */
+    void replacePassword(String id, String password);
+
+    /** A wrong password counts towards the lockout, during which the right one is refused too. */
+    boolean isPassword(String id, String password);
+
+    /** Fails with 422 on `name` when it has a character that is not allowed. */
+    void rename(String id, String name);
+
+    /** Sets a confirmed address, with which the user signs in from now on. Fails with 422 on `email` when it is refused. */
+    void changeEmail(String id, String email);
+
+    /** From now on the user can sign in. Harmless when repeated. */
+    void markVerified(String id);
+
+    /** Ends all sessions, the links to organisations' providers, and what held the user back after wrong passwords. */
+    void endSessions(String id);
+
+    /** The user cannot sign in any more; all sessions end. Harmless when repeated. */
+    void disable(String id);
+
+    /** Removes the user. Harmless when repeated. */
+    void delete(String id);
+}

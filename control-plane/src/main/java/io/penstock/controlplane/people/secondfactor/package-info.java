@@ -1,0 +1,2 @@
+/** A person's authenticator app and recovery codes. */
+package io.penstock.controlplane.people.secondfactor;

@@ -1,0 +1,257 @@
+package io.penstock.controlplane.people.sso;
+
+import io.penstock.controlplane.platform.audit.Audit;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.controlplane.platform.web.RequestInfo;
+import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.controlplane.platform.web.Tagged;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.validation.constraints.NotBlank;
+import jakarta.validation.constraints.Pattern;
+import jakarta.validation.constraints.Size;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.HeaderParam;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Response;
+import java.net.URI;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+
+/** An organisation's identity provider. Keycloak is changed outside of transactions, under a lease; a repeated call mends a failed one. */
+@Path("/v1/orgs/{org}/sso")
+@Produces("application/json")
+@RunOnVirtualThread
+public class SsoResource {
+    /** Keycloak would replace {@code ${…}} with a value of the operator's vault. */
+    private static final String PLAIN = "(?!.*\\$\\{)[\\x20-\\x7e]*";
+
+    private static final String NOT_PLAIN = "printable ASCII only, and no dollar sign before an opening brace";
+
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final SignInSettings settings;
+    private final Discovery discovery;
+    private final IdentityBroker broker;
+    private final Audit audit;
+    private final Bodies bodies;
+    private final Clock clock;
+    private final URI publicUrl;
+    private final URI realmUrl;
+
+    /** The settings as they are shown. */
+    public record Sso(
+            boolean configured,
+            String issuer,
+            String clientId,
+            String requiredDomain,
+            String redirectUri,
+            String signInUrl,
+            String etag)
+            implements Tagged {}
+
+    /** The provider to use. */
+    public record SsoPut(
+            @NotBlank(message = "an address such as https://login.example.com is needed")
+            @Size(max = 500, message = "at most 500 characters")
+            String issuer,
+
+            @NotBlank(message = "the client's id at the provider is needed")
+            @Size(max = 255, message = "at most 255 characters")
+            @Pattern(regexp = PLAIN, message = NOT_PLAIN)
+            String clientId,
+
+            @Size(max = 1000, message = "at most 1,000 characters") @Pattern(regexp = PLAIN, message = NOT_PLAIN)
+            String clientSecret,
+
+            @Pattern(
+                    regexp = "|[a-z0-9][a-z0-9.-]{0,188}\\.[a-z0-9-]{2,63}",
+                    message = "one domain in ASCII, such as example.com")
+            String requiredDomain) {
+        public SsoPut {
+            issuer = pasted(issuer);
+            clientId = pasted(clientId);
+            clientSecret = pasted(clientSecret);
+            if (requiredDomain != null) {
+                requiredDomain = Objects.toString(pasted(requiredDomain), "")
+                        .toLowerCase(Locale.ROOT)
+                        .replaceFirst("^@(?=.)", "");
+            }
+        }
+
+        private static String pasted(String text) {
+            String clean =
+                    text == null ? "" : text.replaceAll("[\\p{Cf}\\u00a0]", " ").strip();
+            return clean.isEmpty() ? null : clean;
+        }
+    }
+
+    /** A change that has begun. {@code since} is null if it ends the provider's sessions. */
+    private record Begun(Instant lease, String domain, Instant since) {}
+
+    SsoResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            SignInSettings settings,
+            Discovery discovery,
+            IdentityBroker broker,
+            Audit audit,
+            Bodies bodies,
+            Clock clock,
+            @ConfigProperty(name = "penstock.public-url") URI publicUrl,
+            @ConfigProperty(name = "penstock.identity-url") Optional<URI> identityUrl,
+            @ConfigProperty(name = "quarkus.oidc.auth-server-url") URI realm) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.settings = settings;
+        this.discovery = discovery;
+        this.broker = broker;
+        this.audit = audit;
+        this.bodies = bodies;
+        this.clock = clock;
+        this.publicUrl = publicUrl;
+        this.realmUrl = identityUrl.orElse(realm).resolve(realm.getRawPath().replaceFirst("/?$", "/"));
+    }
+
+    @GET
+    @Requires(value = Permission.ORGANIZATION_READ, somewhere = true)
+    public Response get(@PathParam("org") String org) {
+        return Etags.answer(tenancy.onOrganization(request.principal(), org, this::view));
+    }
+
+    @PUT
+    @Requires(Permission.ORGANIZATION_WRITE)
+    @Consumes("application/json")
+    public Response put(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, byte[] body) {
+        SsoPut form = bodies.read(body, SsoPut.class);
+        tenancy.onOrganization(request.principal(), org, scope -> locked(scope, ifMatch));
+        Provider provider = discovery.read(form.issuer());
+        // An outage must not cost the organisation its present provider.
+        broker.requireReachable(org);
+        Begun begun = tenancy.onOrganization(
+                request.principal(), org, scope -> begin(scope, locked(scope, ifMatch), provider, form));
+        try {
+            broker.put(org, provider, form.clientId(), form.clientSecret(), begun.domain());
+        } catch (RuntimeException failed) {
+            tenancy.runAs(org, scope -> settings.release(scope, begun.lease()));
+            throw failed;
+        }
+        // The caller's session may have come through the provider that is gone now.
+        return Etags.answer(tenancy.runAs(org, request.principal(), scope -> finish(scope, begun, provider, form)));
+    }
+
+    private Begun begin(Scope scope, SignInSettings.Row row, Provider provider, SsoPut form) {
+        boolean sameIssuer = provider.issuer().equals(row.issuer());
+        // A client that does not know the field must not lift the restriction.
+        String kept = sameIssuer ? row.domain() : null;
+        String domain = form.requiredDomain() == null ? kept : SsoPut.pasted(form.requiredDomain());
+        boolean endsSessions = !sameIssuer || (domain != null && !domain.equals(kept));
+        if (endsSessions) {
+            refuseWhileRequired(row);
+        }
+        if (form.clientSecret() == null && !(sameIssuer && form.clientId().equals(row.clientId()))) {
+            throw secretNeeded();
+        }
+        if (!sameIssuer && row.issuer() != null) {
+            // Keycloak cannot get the former secret back, so a failure from here on leaves no provider.
+            settings.retireProvider(scope);
+            audit.success(scope, "sso.removed", path(scope.orgId()), Map.of("issuer", row.issuer()));
+        }
+        return new Begun(
+                settings.lease(scope), domain, endsSessions ? null : row.rules().ssoSince());
+    }
+
+    private Sso finish(Scope scope, Begun begun, Provider provider, SsoPut form) {
+        if (!settings.release(scope, begun.lease())) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT, "Another change overtook this one. Save the provider again.");
+        }
+        // A token's auth_time has whole seconds.
+        Instant since =
+                Objects.requireNonNullElse(begun.since(), clock.instant().truncatedTo(ChronoUnit.SECONDS));
+        settings.saveProvider(scope, provider.issuer(), form.clientId(), begun.domain(), since);
+        audit.success(
+                scope,
+                "sso.updated",
+                path(scope.orgId()),
+                Map.of(
+                        "issuer",
+                        provider.issuer(),
+                        "client_id",
+                        form.clientId(),
+                        "required_domain",
+                        Objects.toString(begun.domain(), "")));
+        return view(scope);
+    }
+
+    @DELETE
+    @Requires(Permission.ORGANIZATION_WRITE)
+    public Response delete(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch) {
+        Instant lease = tenancy.onOrganization(request.principal(), org, scope -> {
+            SignInSettings.Row row = locked(scope, ifMatch);
+            refuseWhileRequired(row);
+            if (row.issuer() != null) {
+                settings.removeProvider(scope);
+                audit.success(scope, "sso.removed", path(org), Map.of("issuer", row.issuer()));
+            }
+            return settings.lease(scope);
+        });
+        try {
+            broker.remove(org);
+        } finally {
+            tenancy.runAs(org, scope -> settings.release(scope, lease));
+        }
+        return Response.noContent().build();
+    }
+
+    static ProblemException secretNeeded() {
+        return ProblemException.invalidField(
+                ErrorCode.VALIDATION_FAILED, "client_secret", "required", "a new issuer or client needs its secret");
+    }
+
+    private static void refuseWhileRequired(SignInSettings.Row row) {
+        if (row.rules().requireSso()) {
+            throw ProblemException.of(
+                    ErrorCode.HAS_DEPENDENTS, "The organisation requires single sign-on. Turn that off first.");
+        }
+    }
+
+    private SignInSettings.Row locked(Scope scope, String ifMatch) {
+        SignInSettings.Row row = settings.lock(scope);
+        Etags.check(ifMatch, Etags.ofVersion(row.ssoVersion()));
+        row.refuseWhileLeased();
+        return row;
+    }
+
+    private Sso view(Scope scope) {
+        SignInSettings.Row row = settings.read(scope);
+        return new Sso(
+                row.issuer() != null,
+                row.issuer(),
+                row.clientId(),
+                row.domain(),
+                realmUrl + "broker/" + scope.orgId() + "/endpoint",
+                publicUrl.resolve("/sso/" + scope.orgId()).toString(),
+                Etags.ofVersion(row.ssoVersion()));
+    }
+
+    private static String path(String org) {
+        return "/v1/orgs/" + org + "/sso";
+    }
+}

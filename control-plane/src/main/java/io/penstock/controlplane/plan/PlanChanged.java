@@ -1,6 +1,0 @@
-package io.penstock.controlplane.plan;
-
-import io.penstock.controlplane.tenancy.Scope;
-
-/** Fired under the pool's lock, in the transaction that stores an entitlement whose plan has other limits. */
-public record PlanChanged(Scope scope, Entitlement from, Entitlement to) {}

@@ -1,0 +1,56 @@
+package io.penstock.controlplane.platform.web;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+
+/** What names look like. */
+public final class Names {
+    /** Projects, accounts, signing-key groups. */
+    public static final String SLUG = "[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?";
+
+    public static final String SLUG_RULE = "1 to 63 of a-z, 0-9 and -, with no - at the ends";
+
+    /** Users of an account. */
+    public static final String USER = "[A-Za-z0-9]([A-Za-z0-9._@-]{0,61}[A-Za-z0-9])?";
+
+    public static final String USER_RULE = "1 to 63 letters, digits and . _ @ -, with a letter or digit at both ends";
+
+    /** Streams and consumers; see {@link #isBrokerName}. */
+    public static final String BROKER_RULE = "1 to 255 bytes of UTF-8, without white space and without . * > / \\";
+
+    private static final Pattern BROKER = Pattern.compile("[^\\x00\\t\\n\\f\\r .*>/\\\\]+");
+    private static final int LONGEST_BROKER_NAME = 255;
+
+    /** Key-value and object buckets, as all clients name them. */
+    public static final String BUCKET = "[A-Za-z0-9_-]{1,251}";
+
+    /** A public user nkey. */
+    public static final String USER_KEY = "U[A-Z2-7]{55}";
+
+    public static final String USER_KEY_RULE = "a public user nkey: U and 55 more characters";
+
+    private Names() {}
+
+    /** Whether the broker takes this as the name of a stream or consumer. */
+    public static boolean isBrokerName(String name) {
+        return BROKER.matcher(name).matches()
+                && isWellFormed(name)
+                && name.getBytes(StandardCharsets.UTF_8).length <= LONGEST_BROKER_NAME;
+    }
+
+    /** False for text with half of a surrogate pair, which UTF-8 would replace by a question mark. */
+    public static boolean isWellFormed(String text) {
+        return StandardCharsets.UTF_8.newEncoder().canEncode(text);
+    }
+
+    /** The name as one segment of a URL's path. */
+    public static String inPath(String name) {
+        return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    /** Whether the stream's name is the prefix and the name of a bucket. */
+    public static boolean isBucketStream(String prefix, String stream) {
+        return stream.startsWith(prefix) && stream.substring(prefix.length()).matches(BUCKET);
+    }
+}

@@ -1,0 +1,43 @@
+package io.penstock.controlplane.provisioning.accountapi;
+
+import io.penstock.controlplane.clients.command.Outcome;
+import io.penstock.controlplane.provisioning.credential.UserRepository;
+import io.penstock.controlplane.tenants.account.Accounts;
+import io.penstock.controlplane.tenants.group.GroupEntity;
+import io.penstock.controlplane.tenants.group.GroupRepository;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Tells which users a change of an account's default permissions reaches. */
+@ApplicationScoped
+class DefaultPermissions {
+    private final GroupRepository groups;
+    private final UserRepository users;
+    private final Accounts factory;
+
+    DefaultPermissions(GroupRepository groups, UserRepository users, Accounts factory) {
+        this.groups = groups;
+        this.users = users;
+        this.factory = factory;
+    }
+
+    /** Adds to the outcome of a change which users it reaches. Runs in its caller's transaction. */
+    <T> Outcome<T> reach(String accountId, Outcome<T> outcome) {
+        long reached = 0;
+        List<String> warnings = new ArrayList<>();
+        for (GroupEntity group : groups.list("accountId = ?1 order by name", accountId)) {
+            if (factory.template(group).hasPermissions()) {
+                warnings.add("The group " + group.name + " has permissions of its own; its users are not affected.");
+            } else {
+                reached += users.count("groupId = ?1 and deletedAt is null", group.id);
+            }
+        }
+        if (reached > 0) {
+            warnings.addFirst(
+                    "Clients of the affected users are disconnected and come back under the new permissions.");
+        }
+        return outcome.affecting(Map.of("users", reached)).warning(warnings.toArray(String[]::new));
+    }
+}

@@ -1,0 +1,137 @@
+package io.penstock.controlplane.provisioning.accountapi;
+
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.task.DueTasks;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.RequestInfo;
+import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.controlplane.tenants.account.AccountEntity;
+import io.penstock.controlplane.tenants.account.AccountRepository;
+import io.penstock.controlplane.tenants.org.Closing;
+import io.penstock.controlplane.tenants.org.OrganizationRepository;
+import io.penstock.controlplane.tenants.plan.Pool;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.validation.constraints.NotNull;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Response;
+import java.text.Normalizer;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Closes an organisation and deletes its accounts. Its members stay, so that they can read and pay its invoices. */
+@Path("/v1")
+@Produces("application/json")
+@RunOnVirtualThread
+public class OrganizationClosingResource {
+    /** The broker disconnects the clients in this time. Nothing can be restored, so a longer wait would only cost storage. */
+    private static final Duration PURGE_DELAY = Duration.ofHours(1);
+
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final Bodies bodies;
+    private final OrganizationRepository organizations;
+    private final Closing closing;
+    private final AccountRepository accounts;
+    private final AccountDeletion deletion;
+    private final Pool pool;
+    private final DueTasks due;
+    private final Clock clock;
+
+    OrganizationClosingResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            Bodies bodies,
+            OrganizationRepository organizations,
+            Closing closing,
+            AccountRepository accounts,
+            AccountDeletion deletion,
+            Pool pool,
+            DueTasks due,
+            Clock clock) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.bodies = bodies;
+        this.organizations = organizations;
+        this.closing = closing;
+        this.accounts = accounts;
+        this.deletion = deletion;
+        this.pool = pool;
+        this.due = due;
+        this.clock = clock;
+    }
+
+    /** The organisation's name, as a confirmation. */
+    public record OrganizationClose(
+            @NotNull(message = "the organisation's name is needed")
+            String name) {}
+
+    @POST
+    @Requires(Permission.ORGANIZATION_WRITE)
+    @Path("/orgs/{org}/actions/close")
+    @Consumes("application/json")
+    public Response close(@PathParam("org") String org, byte[] body) {
+        OrganizationClose form = bodies.read(body, OrganizationClose.class);
+        tenancy.onOrganization(request.principal(), org, scope -> {
+            pool.lock(org);
+            List<AccountEntity> all = accounts.list("orgId = ?1 order by id", org);
+            check(scope, form, all);
+            all.forEach(row -> remove(scope, row));
+            closing.close(scope);
+            return null;
+        });
+        return Response.noContent().build();
+    }
+
+    private void check(Scope scope, OrganizationClose form, List<AccountEntity> all) {
+        // A token must be allowed to delete everything that closing deletes.
+        List.of(Permission.ACCOUNTS_WRITE, Permission.STREAMS_WRITE, Permission.KV_WRITE, Permission.OBJECTS_WRITE)
+                .forEach(scope::require);
+        if (!plain(form.name()).equals(plain(organizations.findById(scope.orgId()).name))) {
+            throw ProblemException.invalidField(
+                    ErrorCode.VALIDATION_FAILED, "name", "confirmation", "must be the organisation's name, to confirm");
+        }
+        if (pool.standing(scope.orgId()).byStaff()) {
+            throw ProblemException.of(
+                    ErrorCode.ACCOUNT_SUSPENDED,
+                    "An organisation that the service's staff suspended cannot be closed. Contact support.");
+        }
+        List<AccountEntity> guarded = all.stream()
+                .filter(row -> row.deletedAt == null && row.deletionProtection)
+                .toList();
+        if (!guarded.isEmpty()) {
+            throw ProblemException.of(
+                            ErrorCode.DELETION_PROTECTED,
+                            "These accounts are protected from deletion: "
+                                    + guarded.stream().map(row -> row.name).collect(Collectors.joining(", "))
+                                    + ". Turn deletion protection off in their settings first.")
+                    .param("accounts", guarded.stream().map(row -> row.id).toList());
+        }
+    }
+
+    private void remove(Scope scope, AccountEntity row) {
+        if (row.deletedAt == null) {
+            deletion.delete(scope, row.id, "*", Map.of());
+        }
+        Instant purgeAt = clock.instant().plus(PURGE_DELAY);
+        if (row.purgeAt.isAfter(purgeAt)) {
+            row.purgeAt = purgeAt;
+            due.add(scope, AccountPurge.KIND, row.id, row.id, purgeAt);
+        }
+    }
+
+    private static String plain(String name) {
+        return Normalizer.normalize(name.strip(), Normalizer.Form.NFC);
+    }
+}

@@ -1,0 +1,260 @@
+package io.penstock.controlplane.provisioning.accountapi;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.controlplane.platform.audit.Audit;
+import io.penstock.controlplane.platform.task.DueHandler;
+import io.penstock.controlplane.platform.task.DueTasks;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.provisioning.sharing.AccountSharing;
+import io.penstock.controlplane.tenants.account.AccountEntity;
+import io.penstock.controlplane.tenants.account.AccountLimits;
+import io.penstock.controlplane.tenants.account.AccountPool;
+import io.penstock.controlplane.tenants.account.AccountRepository;
+import io.penstock.controlplane.tenants.account.AccountShare;
+import io.penstock.controlplane.tenants.account.AccountUse;
+import io.penstock.controlplane.tenants.account.AccountViews;
+import io.penstock.controlplane.tenants.account.ChosenLimits;
+import io.penstock.controlplane.tenants.account.LimitsDraft;
+import io.penstock.controlplane.tenants.account.NodePayload;
+import io.penstock.controlplane.tenants.account.Resizing;
+import io.penstock.controlplane.tenants.plan.Allowance;
+import io.penstock.controlplane.tenants.plan.Amounts;
+import io.penstock.controlplane.tenants.plan.Entitlement;
+import io.penstock.controlplane.tenants.plan.Limit;
+import io.penstock.controlplane.tenants.plan.PlanChanged;
+import io.penstock.controlplane.tenants.plan.Pool;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import jakarta.persistence.LockModeType;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Fits an organisation's accounts to a new plan. Limits are raised in the transaction that stores the plan. They are lowered by a
+ * task, because the broker must first say what is in use.
+ */
+@ApplicationScoped
+public class PlanFitting implements DueHandler {
+    private static final String KIND = "plan.fit";
+
+    private final Tenancy tenancy;
+    private final Pool pool;
+    private final AccountPool shares;
+    private final AccountRepository accounts;
+    private final AccountViews views;
+    private final AccountUse use;
+    private final AccountSharing sharing;
+    private final AccountChanges changes;
+    private final NodePayload nodes;
+    private final DueTasks due;
+    private final Audit audit;
+    private final ObjectMapper json;
+    private final Clock clock;
+
+    PlanFitting(
+            Tenancy tenancy,
+            Pool pool,
+            AccountPool shares,
+            AccountRepository accounts,
+            AccountViews views,
+            AccountUse use,
+            AccountSharing sharing,
+            AccountChanges changes,
+            NodePayload nodes,
+            DueTasks due,
+            Audit audit,
+            ObjectMapper json,
+            Clock clock) {
+        this.tenancy = tenancy;
+        this.pool = pool;
+        this.shares = shares;
+        this.accounts = accounts;
+        this.views = views;
+        this.use = use;
+        this.sharing = sharing;
+        this.changes = changes;
+        this.nodes = nodes;
+        this.due = due;
+        this.audit = audit;
+        this.json = json;
+        this.clock = clock;
+    }
+
+    /** A limit that a change of plan raises or lowers. Tiers are added up; -1 is unlimited. */
+    public record AccountLimitChange(String accountId, String accountName, String limit, long from, long to) {}
+
+    private record Drafted(AccountEntity row, LimitsDraft draft) {}
+
+    void changed(@Observes PlanChanged event) {
+        Scope scope = event.scope();
+        List<Drafted> all = drafts(scope, Map.of());
+        grow(all, Allowance.of(event.from()), Allowance.of(event.to()));
+        all.forEach(one -> store(scope, one, event.to()));
+        boolean otherPlan = !event.from().plan().key().equals(event.to().plan().key());
+        if (otherPlan
+                && Allowance.of(event.from())
+                        .allowed()
+                        .exceeds(Allowance.of(event.to()).allowed())) {
+            due.add(scope, KIND, scope.orgId(), "", clock.instant());
+        }
+    }
+
+    @Override
+    public String kind() {
+        return KIND;
+    }
+
+    @Override
+    public void run(DueTasks.Task task) {
+        Map<String, AccountUse.Use> measured = measure(task.orgId());
+        tenancy.runAs(task.orgId(), scope -> {
+            Entitlement entitlement = pool.room(scope).entitlement();
+            List<Drafted> all = drafts(scope, measured);
+            shrink(all, Allowance.of(entitlement).allowed());
+            all.forEach(one -> store(scope, one, entitlement));
+            return null;
+        });
+    }
+
+    /** Asks the broker what each account uses. Call it outside any transaction. */
+    public Map<String, AccountUse.Use> measure(String orgId) {
+        return tenancy
+                .runAs(
+                        orgId,
+                        scope -> accounts.list("orgId = ?1 and deletedAt is null and observedGeneration > 0", orgId))
+                .stream()
+                .collect(Collectors.toMap(row -> row.id, row -> use.now(row.id)));
+    }
+
+    /** Whether the target allows less of anything than the present plan. */
+    public boolean lowers(Scope scope, Allowance target) {
+        return present(scope).allowed().exceeds(target.allowed());
+    }
+
+    /** What the accounts use together. A deleted account counts with what it holds. */
+    public Amounts inUse(Scope scope, Map<String, AccountUse.Use> measured) {
+        List<Drafted> all = drafts(scope, measured);
+        return live(all).stream().map(LimitsDraft::inUse).reduce(heldByDeleted(all), Amounts::plus);
+    }
+
+    /** What the change would do now to the accounts that the caller may see. */
+    public List<AccountLimitChange> preview(Scope scope, Allowance target, Map<String, AccountUse.Use> measured) {
+        Allowance present = present(scope);
+        List<Drafted> all = drafts(scope, measured);
+        grow(all, present, target);
+        if (present.allowed().exceeds(target.allowed())) {
+            shrink(all, target.allowed());
+        }
+        return all.stream()
+                .filter(one -> one.row().deletedAt == null
+                        && scope.rights().allows(Permission.ACCOUNTS_READ, one.row().projectId))
+                .flatMap(PlanFitting::differences)
+                .toList();
+    }
+
+    private static Stream<AccountLimitChange> differences(Drafted one) {
+        Amounts from = AccountShare.of(one.draft().before());
+        Amounts to = AccountShare.of(one.draft().after());
+        return Stream.of(Limit.values())
+                .filter(limit -> from.get(limit) != to.get(limit))
+                .map(limit -> new AccountLimitChange(
+                        one.row().id,
+                        one.row().name,
+                        limit.code(),
+                        Amounts.toWire(from.get(limit)),
+                        Amounts.toWire(to.get(limit))));
+    }
+
+    private Allowance present(Scope scope) {
+        return Allowance.of(pool.room(scope).entitlement());
+    }
+
+    private void grow(List<Drafted> all, Allowance from, Allowance to) {
+        Amounts handedOut = all.stream().map(one -> shares.share(one.row())).reduce(Amounts.NONE, Amounts::plus);
+        Resizing.grow(live(all), from, new Allowance(to.plan(), nodes.cap(to.allowed())), handedOut);
+    }
+
+    private void shrink(List<Drafted> all, Amounts allowed) {
+        Resizing.shrink(live(all), allowed);
+        // A deleted account cannot be edited, so with limits above the plan's it could never be restored.
+        Amounts usual = AccountShare.of(AccountLimits.initial());
+        for (Drafted one : all) {
+            if (one.row().deletedAt != null
+                    && AccountShare.of(one.draft().before()).exceeds(allowed)) {
+                Amounts modest = usual.max(shares.share(one.row()));
+                Resizing.shrink(
+                        List.of(one.draft()),
+                        Amounts.of(limit ->
+                                Math.min(allowed.get(limit), limit.pooled() ? modest.get(limit) : Amounts.UNLIMITED)));
+            }
+        }
+    }
+
+    /** A hold that is not measured yet is the account's whole former share, which says nothing about its data. */
+    private Amounts heldByDeleted(List<Drafted> all) {
+        return all.stream()
+                .map(Drafted::row)
+                .filter(row -> row.deletedAt != null
+                        && row.held != null
+                        && shares.hold(row).measured())
+                .map(shares::share)
+                .reduce(Amounts.NONE, Amounts::plus);
+    }
+
+    private static List<LimitsDraft> live(List<Drafted> all) {
+        return all.stream()
+                .filter(one -> one.row().deletedAt == null)
+                .map(Drafted::draft)
+                .toList();
+    }
+
+    private List<Drafted> drafts(Scope scope, Map<String, AccountUse.Use> measured) {
+        return accounts.list("orgId = ?1 and state <> 'deleting' order by id", scope.orgId()).stream()
+                .map(row -> new Drafted(row, draft(row, measured.getOrDefault(row.id, AccountUse.Use.NONE))))
+                .toList();
+    }
+
+    private LimitsDraft draft(AccountEntity row, AccountUse.Use measured) {
+        AccountLimits limits = views.limits(row);
+        return new LimitsDraft(
+                limits,
+                ChosenLimits.of(row, limits),
+                measured,
+                sharing.imports(row.id).size(),
+                sharing.exports(row.id).size());
+    }
+
+    private void store(Scope scope, Drafted one, Entitlement cause) {
+        AccountEntity row = one.row();
+        AccountLimits before = one.draft().before();
+        AccountLimits after = one.draft().after();
+        if (after.equals(before)) {
+            return;
+        }
+        // The pool's lock guards the limits, but not the row's other columns.
+        accounts.getEntityManager().refresh(row, LockModeType.PESSIMISTIC_WRITE);
+        if (row.deletedAt == null && AccountShare.of(before).exceeds(AccountShare.of(after))) {
+            shares.holdShare(scope, row);
+        }
+        ChosenLimits.store(row, ChosenLimits.of(row, before));
+        row.limits = json.valueToTree(after).toString();
+        row.updatedAt = clock.instant();
+        changes.touch(scope, row);
+        audit.success(
+                scope,
+                "account.updated",
+                "/v1/accounts/" + row.id,
+                Audit.named(
+                        row.name,
+                        Map.of(
+                                "limits",
+                                Map.of("from", before, "to", after),
+                                "plan",
+                                cause.plan().key())));
+    }
+}

@@ -1,0 +1,57 @@
+package io.penstock.controlplane.provisioning.credential;
+
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.RequestInfo;
+import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.controlplane.tenants.account.AccountRepository;
+import io.penstock.controlplane.tenants.group.GroupScopes;
+import io.penstock.controlplane.tenants.group.PermissionSet;
+import io.penstock.controlplane.tenants.group.ScopeTemplate;
+import io.penstock.controlplane.tenants.group.TemplateCheck;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+
+/** Shows the subjects that a template's presets compile to, before a group has it. */
+@Path("/v1/accounts/{account}/signing-key-groups/actions/check")
+@Produces("application/json")
+@RunOnVirtualThread
+public class TemplateResource {
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final AccountRepository accounts;
+    private final TemplateCheck check;
+    private final GroupScopes scopes;
+    private final Bodies bodies;
+
+    TemplateResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            AccountRepository accounts,
+            TemplateCheck check,
+            GroupScopes scopes,
+            Bodies bodies) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.accounts = accounts;
+        this.check = check;
+        this.scopes = scopes;
+        this.bodies = bodies;
+    }
+
+    @POST
+    @Requires(Permission.SIGNING_KEYS_WRITE)
+    @Consumes("application/json")
+    public PermissionSet compile(@PathParam("account") String account, byte[] body) {
+        tenancy.onResource(request.principal(), account, scope -> accounts.get(scope, account));
+        ScopeTemplate template = bodies.read(body, ScopeTemplate.class);
+        check.validate(template);
+        ScopeTemplate compiled = scopes.compiled(template);
+        return new PermissionSet(compiled.publish(), compiled.subscribe(), compiled.responses());
+    }
+}

@@ -1,0 +1,182 @@
+package io.penstock.controlplane.provisioning.sharing;
+
+import io.penstock.controlplane.clients.command.Outcome;
+import io.penstock.controlplane.platform.audit.Audit;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.tenancy.Locator;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.controlplane.platform.web.SubjectPatterns;
+import io.penstock.controlplane.tenants.account.AccountEntity;
+import io.penstock.controlplane.tenants.account.AccountLimits;
+import io.penstock.controlplane.tenants.account.AccountRepository;
+import io.penstock.controlplane.tenants.account.AccountViews;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Stream shares as their owner makes and revokes them. Runs in its caller's transaction. */
+@ApplicationScoped
+class StreamShares {
+    private final AccountRepository accounts;
+    private final AccountViews accountViews;
+    private final StreamShareRepository shares;
+    private final AccountSharing sharing;
+    private final ShareTargets targets;
+    private final StreamOffers offers;
+    private final AccountTouch accountTouch;
+    private final Locator locator;
+    private final Audit audit;
+    private final Clock clock;
+
+    StreamShares(
+            AccountRepository accounts,
+            AccountViews accountViews,
+            StreamShareRepository shares,
+            AccountSharing sharing,
+            ShareTargets targets,
+            StreamOffers offers,
+            AccountTouch accountTouch,
+            Locator locator,
+            Audit audit,
+            Clock clock) {
+        this.accounts = accounts;
+        this.accountViews = accountViews;
+        this.shares = shares;
+        this.sharing = sharing;
+        this.targets = targets;
+        this.offers = offers;
+        this.accountTouch = accountTouch;
+        this.locator = locator;
+        this.audit = audit;
+        this.clock = clock;
+    }
+
+    /** The row of a new share, not signed and not stored. */
+    StreamShareEntity draft(
+            Scope scope, String accountId, String id, StreamShareResource.StreamShareCreate form, Instant now) {
+        AccountEntity owner = accounts.get(scope, accountId);
+        ShareTargets.Target target = targets.find(
+                scope,
+                owner,
+                new ShareResource.ShareCreate(
+                        form.targetAccountId(), form.targetPublicKey(), form.autoAccept(), form.expiresIn()));
+        if (form.mirror() != null && !target.accepted()) {
+            throw Shares.invalid(
+                    "mirror",
+                    "accepted",
+                    "only for a share that is accepted at once; the target can make the mirror when it accepts");
+        }
+        StreamShareEntity row = new StreamShareEntity();
+        row.id = id;
+        row.orgId = scope.orgId();
+        row.accountId = accountId;
+        row.stream = form.stream();
+        row.targetPublicKey = target.publicKey();
+        row.targetAccountId = target.accountId();
+        row.state = target.accepted() ? "accepted" : "offered";
+        row.createdAt = now;
+        row.updatedAt = now;
+        row.decidedAt = target.accepted() ? now : null;
+        row.importerOrgId = target.accepted() ? scope.orgId() : null;
+        row.importerAccountId = target.accepted() ? target.accountId() : null;
+        row.expiresAt = Shares.expiry(now, form.expiresIn());
+        row.exporterPublicKey = Shares.known(owner);
+        row.exporterName = target.exporterName();
+        row.apiToken = "";
+        row.deliverToken = "";
+        return row;
+    }
+
+    /** The stored share of the same stream to the same target. */
+    Optional<StreamShareEntity> twin(StreamShareEntity draft) {
+        return shares.find(
+                        "accountId = ?1 and stream = ?2 and targetPublicKey = ?3",
+                        draft.accountId,
+                        draft.stream,
+                        draft.targetPublicKey)
+                .firstResultOptional();
+    }
+
+    Outcome<StreamShareResource.StreamShare> store(Scope scope, StreamShareEntity row) {
+        // The account's row is locked first, so that two calls cannot both take its last exports.
+        accountTouch.touch(scope.orgId(), row.accountId);
+        twin(row).ifPresent(there -> {
+            throw ProblemException.of(
+                    ErrorCode.ALREADY_EXISTS, "The stream is shared with that account already, as " + there.id + ".");
+        });
+        requireRoom(scope, row);
+        if (row.importerAccountId != null) {
+            offers.admit(scope, accounts.get(scope, row.importerAccountId), row);
+        }
+        locator.add(row.id, scope.orgId(), row.accountId);
+        shares.persistAndFlush(row);
+        audit.success(
+                scope,
+                "stream_share.created",
+                StreamShareResource.PATH + row.id,
+                Map.of("name", row.stream, "target", row.targetPublicKey, "state", row.state));
+        return Outcome.created(view(row));
+    }
+
+    private void requireRoom(Scope scope, StreamShareEntity row) {
+        AccountLimits limits = accountViews.limits(accounts.get(scope, row.accountId));
+        if (!limits.wildcardExports()) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT, "A stream share needs the account's limit wildcard_exports to be true.");
+        }
+        if (!SubjectPatterns.isPattern(StreamShareSubjects.requests(row)) || row.stream.contains("{{")) {
+            throw Shares.invalid(
+                    "stream",
+                    "subject",
+                    "the name must fit into an export's subject: at most 204 characters, without {{ and control characters");
+        }
+        List<ExportEntity> others = sharing.exports(row.accountId);
+        List<ExportEntity> added = StreamShareSubjects.exports(row);
+        Exports.refuseOverLimit("exports", limits.exports(), others.size(), added.size());
+        added.forEach(export -> SharingRules.check(export, others, true));
+    }
+
+    Outcome<StreamShareResource.StreamShare> revoke(
+            Scope scope, String id, String ifMatch, List<AccountTouch.Importer> importers) {
+        StreamShareEntity row = shares.get(scope, id);
+        Etags.require(ifMatch, Etags.ofVersion(row.version));
+        Outcome<StreamShareResource.StreamShare> outcome = Outcome.deleted(view(row));
+        accountTouch.touch(scope.orgId(), row.accountId);
+        shares.delete(row);
+        locator.remove(id);
+        shares.flush();
+        audit.success(
+                scope,
+                "stream_share.revoked",
+                StreamShareResource.PATH + id,
+                Map.of("name", row.stream, "target", row.targetPublicKey));
+        if (row.importerAccountId == null) {
+            return outcome;
+        }
+        importers.add(new AccountTouch.Importer(row.importerOrgId, row.importerAccountId));
+        return outcome.affecting(Map.of("shares", 1L))
+                .warning("Mirrors and sources that use this share stall. They keep the messages that they have.");
+    }
+
+    StreamShareResource.StreamShare view(StreamShareEntity row) {
+        return new StreamShareResource.StreamShare(
+                row.id,
+                row.accountId,
+                row.stream,
+                row.targetAccountId,
+                row.targetPublicKey,
+                row.shownState(clock.instant()),
+                StreamShareSubjects.external(row),
+                Shares.life(row.createdAt, row.expiresAt),
+                row.expiresAt,
+                row.decidedAt,
+                row.createdAt,
+                row.updatedAt,
+                Etags.ofVersion(row.version));
+    }
+}

@@ -1,0 +1,131 @@
+package io.penstock.controlplane.provisioning.sharing;
+
+import io.penstock.claims.KeyType;
+import io.penstock.controlplane.clients.accountservice.AccountService;
+import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.command.DryRun;
+import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.platform.web.Ids;
+import io.penstock.controlplane.platform.web.RequestInfo;
+import io.penstock.controlplane.streams.stream.StreamAccess;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Function;
+
+/** The steps of sharing a stream: checks, signatures, the row and the mirror. Each has its own transaction. */
+@ApplicationScoped
+class StreamSharing {
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final StreamAccess streams;
+    private final StreamShares shares;
+    private final SharedMirrors mirrors;
+    private final AccountService accountService;
+    private final DryRuns dryRuns;
+    private final Ids ids;
+    private final Clock clock;
+
+    StreamSharing(
+            RequestInfo request,
+            Tenancy tenancy,
+            StreamAccess streams,
+            StreamShares shares,
+            SharedMirrors mirrors,
+            AccountService accountService,
+            DryRuns dryRuns,
+            Ids ids,
+            Clock clock) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.streams = streams;
+        this.shares = shares;
+        this.mirrors = mirrors;
+        this.accountService = accountService;
+        this.dryRuns = dryRuns;
+        this.ids = ids;
+        this.clock = clock;
+    }
+
+    DryRun tryShare(String account, StreamShareResource.StreamShareCreate form) {
+        DryRuns.requireKey(KeyType.ACCOUNT, "target_public_key", form.targetPublicKey());
+        requireShareable(account, form.stream());
+        String id = ids.next("sshr");
+        Function<Scope, StreamShareEntity> draft = scope -> shares.draft(scope, account, id, form, clock.instant());
+        DryRun planned = dryRuns.of(account, scope -> shares.store(scope, draft.apply(scope)));
+        if (form.mirror() != null) {
+            mirrors.check(
+                    mirror(shares.view(tenancy.onResource(request.principal(), account, draft)), form),
+                    Optional.empty());
+        }
+        return planned;
+    }
+
+    /** @param earlier when a run of the same call began that may have done some of the steps */
+    StreamShareResource.StreamShare share(
+            String account, StreamShareResource.StreamShareCreate form, Optional<Instant> earlier) {
+        StreamShareResource.StreamShare share =
+                earlier.flatMap(began -> madeSince(account, form, began)).orElseGet(() -> create(account, form));
+        if (form.mirror() != null) {
+            mirrors.create(mirror(share, form), earlier);
+        }
+        return share;
+    }
+
+    private StreamShareResource.StreamShare create(String account, StreamShareResource.StreamShareCreate form) {
+        // Every refusal comes before anything is signed or stored.
+        tryShare(account, form);
+        String id = ids.next("sshr");
+        Instant now = clock.instant();
+        StreamShareEntity draft =
+                tenancy.onResource(request.principal(), account, scope -> shares.draft(scope, account, id, form, now));
+        String apiToken = activate(draft, StreamShareSubjects.requests(draft), "service");
+        String deliverToken = activate(draft, StreamShareSubjects.deliveries(draft), "stream");
+        return tenancy.onResource(request.principal(), account, scope -> {
+            // A transaction that is repeated needs a new entity.
+            StreamShareEntity row = shares.draft(scope, account, id, form, now);
+            row.apiToken = apiToken;
+            row.deliverToken = deliverToken;
+            return shares.store(scope, row).after();
+        });
+    }
+
+    private Optional<StreamShareResource.StreamShare> madeSince(
+            String account, StreamShareResource.StreamShareCreate form, Instant began) {
+        return tenancy.onResource(
+                request.principal(),
+                account,
+                scope -> shares.twin(shares.draft(scope, account, "", form, began))
+                        .filter(row -> !row.createdAt.isBefore(began))
+                        .map(shares::view));
+    }
+
+    /** Sharing gives the payloads away, so the caller must be allowed to read them. */
+    private void requireShareable(String account, String stream) {
+        StreamAccess.Found found = JetStream.ifThere(() -> streams.find(account, stream, Permission.MESSAGES_READ))
+                .orElseThrow(() -> Shares.invalid("stream", "exists", "the account has no such stream"));
+        if (!"limits".equals(found.info().at("/config/retention").asText("limits"))) {
+            throw Shares.invalid(
+                    "stream",
+                    "retention",
+                    "a mirror of a work-queue or interest stream would remove or hold back your messages; share a stream with limits retention");
+        }
+    }
+
+    private String activate(StreamShareEntity share, String subject, String type) {
+        return accountService.activate(
+                new AccountService.Reason(request.principal().userId(), "stream_share.create", request.requestId()),
+                share.accountId,
+                new AccountService.ActivationCommand(
+                        share.targetPublicKey, subject, type, share.createdAt.getEpochSecond(), share.expiresAt));
+    }
+
+    private static SharedMirrors.Mirror mirror(
+            StreamShareResource.StreamShare share, StreamShareResource.StreamShareCreate form) {
+        return new SharedMirrors.Mirror(share.targetAccountId(), share.stream(), share.external(), form.mirror());
+    }
+}

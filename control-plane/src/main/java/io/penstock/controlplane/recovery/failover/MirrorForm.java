@@ -1,0 +1,74 @@
+package io.penstock.controlplane.recovery.failover;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.StreamPlace;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.streams.stream.StreamKind;
+import java.util.List;
+import java.util.Locale;
+
+/** The configuration of a mirror that can stand in for its origin. Pure. */
+final class MirrorForm {
+    /** What a mirror can have from the start. Promotion takes the subjects and the rest from the origin. */
+    private static final List<String> COPIED = List.of(
+            "description",
+            "storage",
+            "num_replicas",
+            "max_consumers",
+            "max_msgs",
+            "max_msgs_per_subject",
+            "max_bytes",
+            "max_age",
+            "max_msg_size",
+            "discard",
+            "discard_new_per_subject",
+            "compression",
+            "allow_direct",
+            "allow_msg_ttl",
+            "allow_rollup_hdrs",
+            "deny_delete",
+            "deny_purge",
+            "consumer_limits");
+
+    private MirrorForm() {}
+
+    /** @param name null for the origin's name with the region's after it */
+    static ObjectNode of(JsonNode origin, String region, String name) {
+        JsonNode config = origin.path("config");
+        String originName = config.path("name").asText();
+        requireMirrorable(config);
+        if (StreamPlace.region(origin).filter(region::equals).isPresent()) {
+            throw ProblemException.invalidField(
+                    ErrorCode.VALIDATION_FAILED,
+                    "region",
+                    "region",
+                    "the stream itself is in " + region + "; choose another region");
+        }
+        ObjectNode mirror = JsonNodeFactory.instance.objectNode();
+        mirror.put("name", name == null ? originName + "_" + region.toUpperCase(Locale.ROOT) : name);
+        COPIED.stream().filter(config::hasNonNull).forEach(field -> mirror.set(field, config.get(field)));
+        mirror.putObject("mirror").put("name", originName);
+        mirror.putObject("placement").put("cluster", region);
+        return mirror;
+    }
+
+    private static void requireMirrorable(JsonNode config) {
+        String reason = null;
+        if (StreamKind.of(config.path("name").asText()) != StreamKind.STREAM) {
+            reason = "Clients find a bucket by the name of its stream, so a mirror could not stand in for it.";
+        } else if (config.hasNonNull("mirror")) {
+            reason = "It is a mirror itself. Mirror its origin, or promote it first.";
+        } else if (config.path("allow_msg_counter").asBoolean()) {
+            reason = "The mirror of a counter stream could not be promoted.";
+        } else if (!"limits".equals(config.path("retention").asText("limits"))) {
+            reason =
+                    "Only a stream with the retention limits can be mirrored: a mirror does not learn of acknowledgements.";
+        }
+        if (reason != null) {
+            throw ProblemException.of(ErrorCode.STATE_CONFLICT, reason);
+        }
+    }
+}

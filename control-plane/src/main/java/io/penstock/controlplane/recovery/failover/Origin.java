@@ -1,0 +1,104 @@
+package io.penstock.controlplane.recovery.failover;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.broker.StreamPlace;
+import io.penstock.controlplane.platform.web.Durations;
+import java.util.Locale;
+
+/**
+ * How a mirror stands to its origin, as in the API document. Pure.
+ *
+ * @param region null unless the origin answers
+ * @param lag messages that the mirror lacks; only a lower bound unless the origin answers
+ * @param lastContact how long ago the mirror last heard of the origin; null if it has not since its node started
+ * @param warning what a promotion now leaves behind; null for nothing
+ */
+record Origin(
+        String name, String region, State state, String lag, String mirrorLastSeq, String lastContact, String warning) {
+    enum State {
+        REACHABLE,
+        UNREACHABLE,
+        DELETED;
+
+        @JsonValue
+        String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    static Origin reachable(String name, JsonNode mirror, JsonNode origin) {
+        long lag = Math.max(0, lastSeq(origin) - lastSeq(mirror));
+        String warning = lag == 0
+                ? null
+                : "The mirror is " + messages(lag) + " behind " + name
+                        + ". The origin stops taking messages first, and the mirror gets 2 s to catch up."
+                        + " What it has not copied by then stays in " + name + " only.";
+        return of(name, StreamPlace.region(origin).orElse(null), State.REACHABLE, lag, mirror, warning);
+    }
+
+    static Origin unreachable(String name, JsonNode mirror) {
+        long lag = mirror.at("/mirror/lag").asLong();
+        String known = lag == 0 ? "" : " At the last contact the mirror was " + messages(lag) + " behind.";
+        return of(
+                name,
+                null,
+                State.UNREACHABLE,
+                lag,
+                mirror,
+                name + " cannot be reached and may hold acknowledged messages after sequence " + lastSeq(mirror) + "."
+                        + known
+                        + " They are not copied later, and the promoted stream uses their sequence numbers again. If "
+                        + name
+                        + " is only cut off, it takes messages from clients in its region until the regions are joined."
+                        + " It keeps them all, so you can read them there when it is back.");
+    }
+
+    static Origin deleted(String name, JsonNode mirror) {
+        return of(
+                name,
+                null,
+                State.DELETED,
+                0,
+                mirror,
+                name + " no longer exists. The promoted stream has what the mirror had copied.");
+    }
+
+    /** What is left to say once the mirror is promoted. */
+    Origin afterPromotion(JsonNode promoted, JsonNode origin) {
+        long copiedUpTo = Math.max(
+                Long.parseLong(mirrorLastSeq), promoted.at("/state/last_seq").asLong());
+        long left = Math.max(0, lastSeq(origin) - copiedUpTo);
+        return new Origin(
+                name,
+                region,
+                state,
+                Long.toString(left),
+                Long.toString(copiedUpTo),
+                lastContact,
+                left == 0
+                        ? null
+                        : name + " keeps " + messages(left) + " after sequence " + copiedUpTo
+                                + " that the mirror had not copied.");
+    }
+
+    private static Origin of(String name, String region, State state, long lag, JsonNode mirror, String warning) {
+        long active = mirror.at("/mirror/active").asLong(-1);
+        return new Origin(
+                name,
+                region,
+                state,
+                Long.toString(lag),
+                Long.toString(lastSeq(mirror)),
+                active < 0 ? null : Durations.format(active),
+                warning);
+    }
+
+    private static long lastSeq(JsonNode info) {
+        return info.at("/state/last_seq").asLong();
+    }
+
+    private static String messages(long count) {
+        return count + (count == 1 ? " message" : " messages");
+    }
+}

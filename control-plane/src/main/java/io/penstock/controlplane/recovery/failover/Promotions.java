@@ -1,0 +1,124 @@
+package io.penstock.controlplane.recovery.failover;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.MetadataFlag;
+import io.penstock.controlplane.clients.region.Regions;
+import io.penstock.controlplane.platform.audit.BrokerAudit;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.streams.stream.StreamAccess.Found;
+import io.penstock.controlplane.streams.stream.StreamKind;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.List;
+import java.util.Map;
+
+/** Makes a mirror take the place of its origin. */
+@ApplicationScoped
+class Promotions {
+    private final JetStream jetStream;
+    private final BrokerAudit audit;
+    private final Regions regions;
+
+    Promotions(JetStream jetStream, BrokerAudit audit, Regions regions) {
+        this.regions = regions;
+        this.jetStream = jetStream;
+        this.audit = audit;
+    }
+
+    record Promoted(Found stream, Origin origin) {}
+
+    /** The broker marks a stream that it has promoted. */
+    static boolean wasPromoted(Found stream) {
+        JsonNode config = stream.info().path("config");
+        return !config.hasNonNull("mirror") && config.path("metadata").has(MetadataFlag.PROMOTION_KEY);
+    }
+
+    /** 409 unless the stream mirrors another stream of its account. */
+    Origin origin(Found mirror) {
+        JsonNode source = mirror.info().at("/config/mirror");
+        if (!source.isObject()) {
+            throw ProblemException.of(ErrorCode.STATE_CONFLICT, "The stream is not a mirror.");
+        }
+        if (source.hasNonNull("external")) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT,
+                    "Its origin is in another account or at an edge site. Promote it with a PATCH that sets mirror to null.");
+        }
+        String name = source.path("name").asText();
+        try {
+            return Origin.reachable(name, mirror.info(), jetStream.stream(mirror.account(), name));
+        } catch (ProblemException refused) {
+            return switch (refused.code()) {
+                case NOT_FOUND -> Origin.deleted(name, mirror.info());
+                case UNAVAILABLE, BROKER_TIMEOUT -> Origin.unreachable(name, mirror.info());
+                default -> throw refused;
+            };
+        }
+    }
+
+    /** @param subjects null for those of the origin */
+    Promoted promote(Found mirror, List<String> subjects) {
+        Origin origin = origin(mirror);
+        String account = mirror.account();
+        ObjectNode body = request(subjects);
+        JsonNode info = audit.around(
+                account,
+                "stream.promoted",
+                StreamKind.STREAM.path(account, mirror.name()),
+                Map.of(
+                        "origin",
+                        origin.name(),
+                        "origin_state",
+                        origin.state().word(),
+                        "lag",
+                        origin.lag(),
+                        "last_seq",
+                        origin.mirrorLastSeq()),
+                () -> jetStream.ensure(account, "STREAM.PROMOTE." + mirror.name(), body));
+        return new Promoted(new Found(account, info, mirror.deletionProtection()), settled(account, origin, info));
+    }
+
+    /** Throws the refusal that {@link #promote} would get, and changes nothing. */
+    Origin tryPromote(Found mirror, List<String> subjects) {
+        Origin origin = origin(mirror);
+        try {
+            var _ = jetStream.check(mirror.account(), "PROMOTE." + mirror.name(), request(subjects));
+        } catch (ProblemException refused) {
+            if (refused.code() != ErrorCode.BROKER_TIMEOUT) {
+                throw refused;
+            }
+            throw ProblemException.of(
+                    ErrorCode.BROKER_TIMEOUT,
+                    "The broker did not answer the dry run. Nodes of an older release cannot check a promotion, but can make it.");
+        }
+        return origin;
+    }
+
+    private ObjectNode request(List<String> subjects) {
+        if (!regions.several()) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT,
+                    "The service has one region. Promote the mirror with a PATCH that sets mirror to null.");
+        }
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        if (subjects != null) {
+            subjects.forEach(body.putArray("subjects")::add);
+        }
+        return body;
+    }
+
+    /** An origin that was reachable has stopped by now, so what it keeps for itself can be counted. */
+    private Origin settled(String account, Origin before, JsonNode promoted) {
+        if (before.state() != Origin.State.REACHABLE) {
+            return before;
+        }
+        try {
+            return before.afterPromotion(promoted, jetStream.stream(account, before.name()));
+        } catch (ProblemException lost) {
+            return Origin.unreachable(before.name(), promoted);
+        }
+    }
+}

@@ -1,0 +1,64 @@
+package io.penstock.controlplane.recovery.snapshot;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.MetadataFlag;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
+import java.util.zip.Deflater;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+
+/** Writes a snapshot as a ZIP file of the folder that {@code nats stream restore} reads. It holds one chunk at a time. */
+final class BackupZip {
+    private BackupZip() {}
+
+    /** The ZIP directory is the last piece and follows only a verified archive, so a damaged one cannot be unpacked. */
+    static void write(SnapshotEntity snapshot, SnapshotStorage.Archive archive, Consumer<byte[]> pieces) {
+        ByteArrayOutputStream piece = new ByteArrayOutputStream();
+        try (ZipOutputStream zip = new ZipOutputStream(piece)) {
+            // The archive is compressed already.
+            zip.setLevel(Deflater.NO_COMPRESSION);
+            zip.putNextEntry(entry("backup.json", snapshot));
+            zip.write(description(snapshot).toPrettyString().getBytes(StandardCharsets.UTF_8));
+            zip.putNextEntry(entry("stream.arc.s2", snapshot));
+            archive.transferTo(chunk -> {
+                try {
+                    zip.write(chunk);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+                pieces.accept(piece.toByteArray());
+                piece.reset();
+            });
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        pieces.accept(piece.toByteArray());
+    }
+
+    private static ZipEntry entry(String name, SnapshotEntity snapshot) {
+        ZipEntry entry = new ZipEntry(name);
+        entry.setTime(snapshot.createdAt.toEpochMilli());
+        return entry;
+    }
+
+    private static ObjectNode description(SnapshotEntity snapshot) {
+        ObjectNode config = SnapshotEntity.parse(snapshot.config);
+        if ("memory".equals(config.path("storage").asText())) {
+            // The CLI refuses to restore memory storage. On disk a small message takes up to twice the bytes.
+            long limit = config.path("max_bytes").asLong();
+            config.put("storage", "file").put("max_bytes", limit > 0 ? 2 * Math.min(limit, Long.MAX_VALUE / 2) : -1);
+        }
+        config.withObjectProperty("metadata").remove(MetadataFlag.PROMOTION_KEY);
+        ObjectNode backup = JsonNodeFactory.instance.objectNode().set("config", config);
+        backup.putObject("state")
+                .put("messages", snapshot.messages)
+                .put("bytes", snapshot.streamBytes)
+                .put("consumer_count", snapshot.consumers);
+        return backup;
+    }
+}

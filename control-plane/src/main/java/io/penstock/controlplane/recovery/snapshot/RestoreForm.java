@@ -1,0 +1,82 @@
+package io.penstock.controlplane.recovery.snapshot;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.MetadataFlag;
+import io.penstock.controlplane.delivery.deadletter.DeadLetterPlaces;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.web.Names;
+import io.penstock.controlplane.platform.web.SubjectPatterns;
+import io.penstock.controlplane.streams.stream.StreamKind;
+import java.util.List;
+
+/** The configuration of a stream that is made from a snapshot. Pure. */
+final class RestoreForm {
+    /** In the metadata of a restored stream: the snapshot's id. */
+    static final String ORIGIN_KEY = "penstock.restored_from";
+
+    /** What would take messages in, send them out or remove them. */
+    private static final List<String> ACTIVE = List.of(
+            "subjects",
+            "subject_transform",
+            "republish",
+            "mirror",
+            "mirror_direct",
+            "sources",
+            "allow_msg_schedules",
+            "max_age");
+
+    private RestoreForm() {}
+
+    static void requireStreamName(String field, String name) {
+        if (!Names.isBrokerName(name)) {
+            throw invalid(field, "pattern", Names.BROKER_RULE);
+        }
+        if (StreamKind.storesSnapshot(name)) {
+            throw invalid(field, "reserved", "this is the name of a stream that stores a snapshot");
+        }
+    }
+
+    /** A bucket's messages carry its name in their subjects, so clients would find nothing in a bucket of another name. */
+    private static void requireSameBucket(String origin, SnapshotResource.SnapshotRestoreRequest form) {
+        if (!form.name().equals(origin)) {
+            throw invalid(
+                    "name",
+                    "reserved",
+                    "a bucket can only be restored from its own snapshot; use " + origin
+                            + ", or a name without KV_ and OBJ_");
+        }
+        if (form.subjects() != null) {
+            throw invalid("subjects", "bucket", "a bucket keeps its subjects; leave this out");
+        }
+        if (Boolean.FALSE.equals(form.keepSettings())) {
+            throw invalid("keep_settings", "bucket", "a bucket keeps its settings; leave this out");
+        }
+    }
+
+    private static ProblemException invalid(String field, String rule, String reason) {
+        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, rule, reason);
+    }
+
+    /** Without {@code keep_settings} a plain stream is a quiet copy that can stand beside its origin. */
+    static ObjectNode config(String snapshot, ObjectNode taken, SnapshotResource.SnapshotRestoreRequest form) {
+        requireStreamName("name", form.name());
+        ObjectNode config = taken.deepCopy().put("name", form.name());
+        if (StreamKind.of(form.name()) != StreamKind.STREAM) {
+            requireSameBucket(taken.path("name").asText(), form);
+        } else if (!Boolean.TRUE.equals(form.keepSettings())) {
+            config.remove(ACTIVE);
+            config.withObjectProperty("metadata").remove(DeadLetterPlaces.MARK);
+        }
+        if (form.subjects() != null) {
+            if (form.subjects().stream().anyMatch(subject -> subject == null || !SubjectPatterns.isPattern(subject))) {
+                throw invalid("subjects", "pattern", "subjects such as orders.copy.>");
+            }
+            form.subjects().forEach(config.putArray("subjects")::add);
+        }
+        ObjectNode metadata = config.withObjectProperty("metadata").put(ORIGIN_KEY, snapshot);
+        metadata.properties().removeIf(entry -> entry.getKey().startsWith("_nats."));
+        metadata.remove(MetadataFlag.PROMOTION_KEY);
+        return config;
+    }
+}

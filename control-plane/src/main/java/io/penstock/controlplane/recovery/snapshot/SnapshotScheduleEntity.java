@@ -1,0 +1,59 @@
+package io.penstock.controlplane.recovery.snapshot;
+
+import io.penstock.controlplane.platform.web.Names;
+import jakarta.persistence.Column;
+import jakarta.persistence.Entity;
+import jakarta.persistence.Id;
+import jakarta.persistence.Table;
+import java.time.Duration;
+import java.time.Instant;
+
+/** When snapshots of one stream are taken, and how many are kept. */
+@Entity
+@Table(name = "snapshot_schedule")
+class SnapshotScheduleEntity {
+    @Id
+    String id;
+
+    @Column(name = "org_id")
+    String orgId;
+
+    @Column(name = "account_id")
+    String accountId;
+
+    String stream;
+
+    @Column(name = "every_seconds")
+    long everySeconds;
+
+    @Column(name = "start_at")
+    Instant startAt;
+
+    int keep;
+
+    @Column(name = "with_consumers")
+    boolean withConsumers;
+
+    @Column(name = "next_at")
+    Instant nextAt;
+
+    @Column(name = "created_at")
+    Instant createdAt;
+
+    static String id(String account, String stream) {
+        return account + "/" + stream;
+    }
+
+    static String path(String account, String stream) {
+        return "/v1/accounts/" + account + "/snapshot-schedules/" + Names.inPath(stream);
+    }
+
+    /** The first run after this time. A late run does not shift the following ones. */
+    Instant runAfter(Instant time) {
+        Instant start = startAt == null ? createdAt : startAt;
+        if (start.isAfter(time)) {
+            return start;
+        }
+        return start.plusSeconds((Duration.between(start, time).toSeconds() / everySeconds + 1) * everySeconds);
+    }
+}

@@ -1,2 +1,0 @@
-/** The configured regions, their URLs and their health. */
-package io.penstock.controlplane.region;

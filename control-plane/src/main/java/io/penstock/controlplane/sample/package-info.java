@@ -1,2 +1,0 @@
-/** Reads an account's streams and consumers from the broker within bounds, and judges their health. */
-package io.penstock.controlplane.sample;

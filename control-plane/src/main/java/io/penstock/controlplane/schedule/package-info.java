@@ -1,2 +1,0 @@
-/** The message schedules of a stream. */
-package io.penstock.controlplane.schedule;

@@ -1,2 +1,0 @@
-/** A person's authenticator app and recovery codes. */
-package io.penstock.controlplane.secondfactor;

@@ -1,0 +1,2 @@
+/** The counters of a stream. */
+package io.penstock.controlplane.streams.counter;

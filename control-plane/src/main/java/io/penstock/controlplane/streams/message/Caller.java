@@ -1,0 +1,7 @@
+package io.penstock.controlplane.streams.message;
+
+/** Checks the caller of a long request again. */
+public interface Caller {
+    /** Throws what a new call would get when the session or the token of the present request has ended. */
+    void requireStillValid();
+}

@@ -1,0 +1,100 @@
+package io.penstock.controlplane.streams.message;
+
+import io.penstock.controlplane.clients.broker.RawMessage;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.streams.stream.Browser;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The plain text and the expression of one call; a message must match both. Notes where the expression failed. Not thread-safe. */
+final class MessageFilter implements Browser.Filter {
+    static final int MAX_TEXT_CHARACTERS = 256;
+    private static final int MAX_REASON_CHARACTERS = 300;
+
+    /** How some JSON writers spell characters outside ASCII. */
+    private static final Pattern ESCAPE = Pattern.compile("\\\\u(?!00[0-7])(\\p{XDigit}{4})");
+
+    /** In lower case; empty for any. */
+    private final String text;
+
+    /** Null for any. */
+    private final Expression expression;
+
+    private final List<String> texts;
+    private long failures;
+    private String firstFailure;
+
+    /** From the query parameters, which may be null. */
+    MessageFilter(String text, String expression) {
+        String wanted = text == null ? "" : text.strip();
+        if (wanted.length() > MAX_TEXT_CHARACTERS) {
+            throw ProblemException.invalidQuery("text", "at most " + MAX_TEXT_CHARACTERS + " characters");
+        }
+        this.text = wanted.toLowerCase(Locale.ROOT);
+        this.expression = expression == null || expression.isBlank() ? null : Expression.compile(expression);
+        List<String> ofText = RequiredTexts.of(wanted);
+        this.texts = ofText.isEmpty() && this.expression != null ? this.expression.texts() : ofText;
+    }
+
+    @Override
+    public List<String> texts() {
+        return texts;
+    }
+
+    @Override
+    public boolean isEmpty() {
+        return text.isEmpty() && expression == null;
+    }
+
+    @Override
+    public boolean test(RawMessage message) {
+        boolean hasText = text.isEmpty()
+                || hasText(new String(message.payload(), StandardCharsets.UTF_8))
+                || hasText(headerLines(message))
+                || hasText(message.subject());
+        if (!hasText || expression == null) {
+            return hasText;
+        }
+        return switch (expression.evaluate(message)) {
+            case Expression.Outcome.Decided(boolean matches) -> matches;
+            case Expression.Outcome.Failed(String reason) -> {
+                if (failures++ == 0) {
+                    String where = message.seq() == 0 ? message.subject() : "Message " + message.seq();
+                    firstFailure = where + ": " + reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARACTERS));
+                }
+                yield false;
+            }
+        };
+    }
+
+    /** Without the version line, which every header block has. */
+    private static String headerLines(RawMessage message) {
+        String block = new String(message.headers(), StandardCharsets.UTF_8);
+        return block.substring(block.indexOf('\n') + 1);
+    }
+
+    private boolean hasText(String part) {
+        return part.toLowerCase(Locale.ROOT).contains(text)
+                || (part.contains("\\u")
+                        && unescape(part).toLowerCase(Locale.ROOT).contains(text));
+    }
+
+    private static String unescape(String json) {
+        return ESCAPE.matcher(json)
+                .replaceAll(
+                        found -> Matcher.quoteReplacement(Character.toString(Integer.parseInt(found.group(1), 16))));
+    }
+
+    /** How often the expression gave neither true nor false. */
+    long failures() {
+        return failures;
+    }
+
+    /** Null without one. */
+    String firstFailure() {
+        return firstFailure;
+    }
+}

@@ -1,0 +1,189 @@
+package io.penstock.controlplane.streams.message;
+
+import io.penstock.controlplane.clients.broker.StreamScans;
+import io.penstock.controlplane.platform.audit.Audit;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.controlplane.platform.web.Paging;
+import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.controlplane.streams.stream.Browser;
+import io.penstock.controlplane.streams.stream.MessageResource;
+import io.penstock.controlplane.streams.stream.Messages;
+import io.penstock.controlplane.streams.stream.StreamAccess;
+import io.penstock.controlplane.streams.stream.StreamKind;
+import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import io.vertx.core.http.HttpServerResponse;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.UriInfo;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Lists, searches, exports and tails the messages of a stream. No consumer is made, and nothing is acknowledged. */
+@Path("/v1/accounts/{account}/streams/{stream}/messages")
+@RunOnVirtualThread
+public class StreamMessagesResource {
+    /** Most messages of a page. */
+    private static final int MAX_PAGE = 100;
+
+    private final AccountAccess accounts;
+    private final StreamAccess streams;
+    private final Browser browser;
+    private final StreamScans scans;
+    private final MessageExports exports;
+    private final Tails tails;
+    private final Slots slots;
+    private final Paging paging;
+    private final Audit audit;
+
+    StreamMessagesResource(
+            AccountAccess accounts,
+            StreamAccess streams,
+            Browser browser,
+            StreamScans scans,
+            MessageExports exports,
+            Tails tails,
+            Slots slots,
+            Paging paging,
+            Audit audit) {
+        this.accounts = accounts;
+        this.streams = streams;
+        this.browser = browser;
+        this.scans = scans;
+        this.exports = exports;
+        this.tails = tails;
+        this.slots = slots;
+        this.paging = paging;
+        this.audit = audit;
+    }
+
+    /** A page of messages. */
+    public record MessagePage(List<Messages.Message> data, Paging.Links page, ScanProgress scan) {}
+
+    /** What one call looked at, and how many sequences are left. */
+    public record ScanProgress(long examined, long remaining, long failed, String firstFailure) {}
+
+    @GET
+    @Requires(Permission.MESSAGES_READ)
+    @Produces("application/json")
+    public MessagePage list(
+            @PathParam("account") String account,
+            @PathParam("stream") String stream,
+            @QueryParam("last") String last,
+            @QueryParam("max_payload") String maxPayload,
+            @Context UriInfo uri) {
+        Window window = paging.window(uri, MAX_PAGE);
+        MessageQuery wanted = MessageQuery.of(uri.getQueryParameters());
+        int newest = last == null ? 0 : (int) MessageResource.number("last", last, 1, MAX_PAGE);
+        for (String start : List.of("start_seq", "start_time")) {
+            if (last != null && uri.getQueryParameters().containsKey(start)) {
+                throw ProblemException.invalidQuery("last", "give `last` or `" + start + "`, not both");
+            }
+        }
+        Browser.Query query = wanted.on(account, stream, MessageResource.preview(maxPayload));
+        streams.require(account, stream, Permission.MESSAGES_READ);
+        Supplier<Browser.Result> read = () -> newest > 0
+                ? browser.backward(query, window.after() == null ? 0 : Long.parseLong(window.after()), newest)
+                : browser.forward(
+                        query,
+                        window.after() == null ? start(query, wanted) : Long.parseLong(window.after()),
+                        window.size());
+        Browser.Result result = query.searches() ? slots.in(Slots.Kind.SEARCH, org(account), read) : read.get();
+        MessageFilter filter = wanted.filter();
+        return new MessagePage(
+                result.messages(),
+                paging.page(window, result.messages(), result.next()).page(),
+                new ScanProgress(result.examined(), result.remaining(), filter.failures(), filter.firstFailure()));
+    }
+
+    @GET
+    @Requires(Permission.MESSAGES_READ)
+    @Path("/export")
+    public void export(
+            @PathParam("account") String account,
+            @PathParam("stream") String stream,
+            @QueryParam("format") String formatName,
+            @QueryParam("limit") String limit,
+            @Context UriInfo uri,
+            @Context HttpServerResponse response) {
+        Window window = paging.window(uri);
+        ExportFormat format = ExportFormat.of(formatName);
+        MessageQuery wanted = MessageQuery.of(uri.getQueryParameters());
+        int most = MessageExports.MAX_ROWS;
+        int rows = limit == null ? most : (int) MessageResource.number("limit", limit, 1, most);
+        StreamAccess.Found found = streams.find(account, stream, Permission.MESSAGES_READ);
+        Browser.Query query = wanted.on(account, stream, Integer.MAX_VALUE);
+        // The cursor holds the end too, so that an export of a growing stream ends.
+        String[] cursor = window.after() == null ? null : window.after().split(" ", 2);
+        long from = cursor == null ? start(query, wanted) : Long.parseLong(cursor[0]);
+        long to = cursor == null ? found.info().at("/state/last_seq").asLong() : Long.parseLong(cursor[1]);
+        slots.run(Slots.Kind.EXPORT, org(account), () -> {
+            MessageExports.Part part =
+                    exports.build(query, new Browser.Range(from, to, rows, Integer.MAX_VALUE), format, cursor == null);
+            audit(query, uri, format, part);
+            Map<String, String> headers = new LinkedHashMap<>();
+            headers.put("Content-Type", format.mediaType());
+            headers.put("Content-Length", Integer.toString(part.bytes().length));
+            headers.put("Content-Disposition", StreamedAnswer.attachment(stream + "." + format.extension()));
+            headers.put("Export-Messages", Integer.toString(part.rows()));
+            if (part.next() <= to) {
+                headers.put(
+                        "Export-Next",
+                        paging.page(window, List.of(), part.next() + " " + to)
+                                .page()
+                                .next());
+            }
+            try (StreamedAnswer answer = new StreamedAnswer(response, headers)) {
+                answer.end(part.bytes());
+            }
+        });
+    }
+
+    @GET
+    @Requires(Permission.MESSAGES_READ)
+    @Path("/tail")
+    public void tail(
+            @PathParam("account") String account,
+            @PathParam("stream") String stream,
+            @QueryParam("subject") String subject) {
+        tails.stream(
+                streams.find(account, stream, Permission.MESSAGES_READ),
+                subject == null || subject.isBlank() ? ">" : subject.strip(),
+                message -> Messages.view(message, Tails.PREVIEW));
+    }
+
+    private long start(Browser.Query query, MessageQuery wanted) {
+        return wanted.startTime() == null
+                ? wanted.startSeq()
+                : scans.sequenceAt(query.account(), query.stream(), wanted.startTime())
+                        .orElse(Long.MAX_VALUE);
+    }
+
+    private String org(String account) {
+        return accounts.require(account, Permission.MESSAGES_READ).orgId();
+    }
+
+    /** The event says that there was a search but not for what: its text is payload, which readers of the log may not see. */
+    private void audit(Browser.Query query, UriInfo uri, ExportFormat format, MessageExports.Part part) {
+        Map<String, Object> details = Map.of(
+                "name", query.stream(),
+                "format", format.extension(),
+                "subject", query.subject(),
+                "searched", query.searches(),
+                "continued", uri.getQueryParameters().containsKey("page[after]"),
+                "messages", part.rows(),
+                "bytes", part.bytes().length);
+        accounts.require(query.account(), Permission.MESSAGES_READ, (scope, row) -> {
+            audit.success(scope, "messages.exported", StreamKind.STREAM.path(query.account(), query.stream()), details);
+            return null;
+        });
+    }
+}

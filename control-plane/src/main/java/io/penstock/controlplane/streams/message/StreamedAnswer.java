@@ -1,0 +1,72 @@
+package io.penstock.controlplane.streams.message;
+
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpServerResponse;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * An answer that is written piece by piece. Each write waits for the socket, so nothing piles up. Unless it was ended, closing it cuts the
+ * connection, which tells the client that the body is incomplete. Used by the request's thread.
+ */
+public final class StreamedAnswer implements AutoCloseable {
+    /** A client that takes no piece for this long is cut off. */
+    private static final Duration STALLED = Duration.ofSeconds(30);
+
+    private final HttpServerResponse response;
+
+    /** The headers go out with the first piece. Without {@code Content-Length} the body is chunked. */
+    public StreamedAnswer(HttpServerResponse response, Map<String, String> headers) {
+        this.response = response;
+        headers.forEach(response::putHeader);
+        response.setChunked(!headers.containsKey("Content-Length"));
+    }
+
+    /** The value of {@code Content-Disposition} for a download under any name. */
+    public static String attachment(String name) {
+        String encoded = URLEncoder.encode(name, StandardCharsets.UTF_8)
+                .replace("+", "%20")
+                .replace("*", "%2A");
+        return "attachment; filename=\"" + name.replaceAll("[^A-Za-z0-9._-]", "_") + "\"; filename*=UTF-8''" + encoded;
+    }
+
+    /** False when the client is gone or does not read. */
+    public boolean write(byte[] piece) {
+        return !isGone() && await(response.write(Buffer.buffer(piece)));
+    }
+
+    public void end(byte[] lastPiece) {
+        if (write(lastPiece)) {
+            await(response.end());
+        }
+    }
+
+    public boolean isGone() {
+        return response.closed();
+    }
+
+    private static boolean await(Future<Void> written) {
+        try {
+            written.toCompletionStage().toCompletableFuture().get(STALLED.toSeconds(), TimeUnit.SECONDS);
+            return true;
+        } catch (ExecutionException | TimeoutException gone) {
+            return false;
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        if (!response.ended()) {
+            response.reset();
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package io.penstock.controlplane.streams.object;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.broker.StreamScans;
+import io.penstock.controlplane.platform.audit.Audit;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.web.RequestBounds;
+import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.controlplane.streams.message.Slots;
+import io.penstock.controlplane.streams.message.StreamedAnswer;
+import io.penstock.controlplane.streams.stream.Buckets;
+import io.penstock.controlplane.streams.stream.StreamAccess;
+import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import io.vertx.ext.web.RoutingContext;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.HeaderParam;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jboss.logging.Logger;
+
+/** Uploads and downloads the contents of objects, streamed and verified. */
+@Path("/v1/accounts/{account}/objects")
+@RunOnVirtualThread
+public class ObjectContentResource {
+    private static final Logger LOG = Logger.getLogger(ObjectContentResource.class);
+    private static final int MAX_NAME_BYTES = 1_024;
+    private static final Pattern REPR_DIGEST = Pattern.compile("(?i)(?:^|,)\\s*sha-256=:([A-Za-z0-9+/]{43}=):");
+
+    private final Buckets buckets;
+    private final ObjectItems items;
+    private final ObjectUploads uploads;
+    private final StreamScans scans;
+    private final AccountAccess access;
+    private final Slots slots;
+    private final Audit audit;
+    private final RoutingContext routing;
+
+    ObjectContentResource(
+            Buckets buckets,
+            ObjectItems items,
+            ObjectUploads uploads,
+            StreamScans scans,
+            AccountAccess access,
+            Slots slots,
+            Audit audit,
+            RoutingContext routing) {
+        this.buckets = buckets;
+        this.items = items;
+        this.uploads = uploads;
+        this.scans = scans;
+        this.access = access;
+        this.slots = slots;
+        this.audit = audit;
+        this.routing = routing;
+    }
+
+    @PUT
+    @Path("/{bucket}/contents/{item:.+}")
+    @Requires(Permission.MESSAGES_WRITE)
+    @Produces("application/json")
+    public ObjectResource.ObjectItem upload(
+            @PathParam("account") String account,
+            @PathParam("bucket") String bucket,
+            @PathParam("item") String item,
+            @QueryParam("name") String name,
+            @QueryParam("description") String description,
+            @QueryParam("create_only") boolean createOnly,
+            @HeaderParam("Repr-Digest") String digest,
+            InputStream content) {
+        JsonNode config = buckets.find(account, bucket, ObjectForm.OBJECTS, Permission.MESSAGES_WRITE)
+                .info()
+                .path("config");
+        if (config.path("sealed").asBoolean() || config.path("mirror").isObject()) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT, "The bucket is sealed or a mirror, and takes no objects.");
+        }
+        long size = RequestBounds.uploadSize(routing);
+        RequestBounds.requireUploadSize(size);
+        ObjectUploads.Upload upload = new ObjectUploads.Upload(
+                account, bucket, newName(name == null ? item : name), description, expected(digest), size, createOnly);
+        String org = access.require(account, Permission.MESSAGES_WRITE).orgId();
+        return slots.in(Slots.Kind.TRANSFER, org, () -> ObjectItems.view(uploads.store(upload, content)));
+    }
+
+    @GET
+    @Path("/{bucket}/contents/{item:.+}")
+    @Requires(Permission.MESSAGES_READ)
+    public void download(
+            @PathParam("account") String account,
+            @PathParam("bucket") String bucket,
+            @PathParam("item") String item,
+            @QueryParam("name") String name) {
+        String wanted = name == null ? item : name;
+        String org = access.require(account, Permission.MESSAGES_READ).orgId();
+        slots.run(Slots.Kind.TRANSFER, org, () -> {
+            ObjectDownload download = open(account, bucket, wanted, true);
+            byte[] first = download.nextPiece();
+            access.require(account, Permission.MESSAGES_READ, (scope, row) -> {
+                Map<String, Object> details = Map.of("name", wanted, "size", download.size());
+                audit.success(scope, "object.downloaded", ObjectItems.path(account, bucket, wanted), details);
+                return null;
+            });
+            send(download, first, wanted.substring(wanted.lastIndexOf('/') + 1));
+        });
+    }
+
+    private ObjectDownload open(String account, String bucket, String name, boolean followLink) {
+        StreamAccess.Found found = buckets.find(account, bucket, ObjectForm.OBJECTS, Permission.MESSAGES_READ);
+        ObjectItems.Stored object = items.get(account, bucket, name);
+        ObjectResource.ObjectLink link = ObjectItems.view(object).link();
+        if (link == null) {
+            long first = found.info().at("/state/first_seq").asLong();
+            // Clients write the metadata after the last chunk.
+            return new ObjectDownload(scans, object.chunks(account, bucket), object, first, object.seq());
+        }
+        if (link.name() == null || !followLink) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT, "This is a link to a bucket or to another link, and has no content.");
+        }
+        return open(account, link.bucket(), link.name(), false);
+    }
+
+    private void send(ObjectDownload download, byte[] first, String fileName) {
+        long began = System.nanoTime();
+        Map<String, String> headers = Map.of(
+                "Content-Type",
+                "application/octet-stream",
+                "Content-Length",
+                Long.toString(download.size()),
+                "Content-Disposition",
+                StreamedAnswer.attachment(fileName),
+                "Repr-Digest",
+                "sha-256=:" + Base64.getEncoder().encodeToString(download.digest()) + ":");
+        try (StreamedAnswer answer = new StreamedAnswer(routing.response(), headers)) {
+            byte[] piece = first;
+            while (!download.isComplete()) {
+                if (!answer.write(piece) || ObjectChunks.isTooSlow(began, download.bytesRead())) {
+                    return;
+                }
+                piece = download.nextPiece();
+            }
+            answer.end(piece);
+        } catch (ProblemException failed) {
+            LOG.infof("the download of %s was cut short: %s", routing.request().path(), failed.getMessage());
+        }
+    }
+
+    private static String newName(String name) {
+        if (name.isEmpty()
+                || name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES
+                || name.chars().anyMatch(Character::isISOControl)) {
+            throw ProblemException.invalidQuery("name", "1 to " + MAX_NAME_BYTES + " bytes without control characters");
+        }
+        return name;
+    }
+
+    private static byte[] expected(String header) {
+        if (header == null) {
+            return null;
+        }
+        Matcher digest = REPR_DIGEST.matcher(header);
+        if (!digest.find()) {
+            throw ProblemException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "Repr-Digest must be sha-256=:<the digest in base64>:, with both colons.");
+        }
+        return Base64.getDecoder().decode(digest.group(1));
+    }
+}

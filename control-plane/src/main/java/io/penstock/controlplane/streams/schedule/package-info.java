@@ -1,0 +1,2 @@
+/** The message schedules of a stream. */
+package io.penstock.controlplane.streams.schedule;

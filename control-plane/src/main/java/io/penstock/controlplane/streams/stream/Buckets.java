@@ -1,0 +1,237 @@
+package io.penstock.controlplane.streams.stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.ConfigCodec;
+import io.penstock.controlplane.clients.broker.StreamPlace;
+import io.penstock.controlplane.clients.broker.Views;
+import io.penstock.controlplane.clients.command.DryRun;
+import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.controlplane.platform.web.Idempotency;
+import io.penstock.controlplane.platform.web.Listing;
+import io.penstock.controlplane.platform.web.Names;
+import io.penstock.controlplane.platform.web.Paging;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.UriInfo;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/** What key-value and object buckets have in common: each is a stream of a certain form, made, changed and deleted as one. */
+@ApplicationScoped
+public class Buckets {
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+
+    @Inject
+    StreamAccess access;
+
+    @Inject
+    Streams streams;
+
+    @Inject
+    Removals removals;
+
+    @Inject
+    ObjectMapper json;
+
+    @Inject
+    Paging paging;
+
+    @Inject
+    Bodies bodies;
+
+    @Inject
+    Idempotency idempotency;
+
+    /** How a bucket of a kind is written as a stream and shown again. Pure. */
+    public interface Form {
+        StreamKind kind();
+
+        ConfigCodec codec();
+
+        /** The whole stream of a new bucket; durations in nanoseconds, unset fields left out. */
+        ObjectNode stream(String name, ObjectNode settings);
+
+        /** The stream's part of a change; null takes a field back to its default. */
+        ObjectNode patch(JsonNode current, ObjectNode settings);
+
+        /** The bucket's own fields, in the broker's units. */
+        ObjectNode settings(JsonNode config);
+
+        /** Counts that go with it. */
+        void describe(JsonNode info, ObjectNode shown);
+    }
+
+    public Paging.Page<ObjectNode> list(
+            String account, Form form, Permission permission, boolean allowStale, UriInfo uri) {
+        StreamAccess.Listed listed = access.listed(account, null, form.kind(), permission, allowStale);
+        return Listing.page(
+                        paging,
+                        uri,
+                        listed.found().stream().map(found -> view(form, found)).toList())
+                .without(listed.missingRegions());
+    }
+
+    public Response create(
+            String account, Form form, Permission permission, boolean dryRun, boolean replaceDeleted, byte[] body) {
+        ObjectNode given = bodies.object(body);
+        Boolean protection = StreamForms.takeProtection(given);
+        ObjectNode settings = ConfigCodec.merge(NODES.objectNode(), form.codec().toBroker(given));
+        String name = settings.path("name").asText();
+        if (!name.matches(Names.BUCKET)) {
+            throw ProblemException.invalidField(
+                    ErrorCode.VALIDATION_FAILED, "name", "pattern", "1 to 251 letters, digits, _ and -");
+        }
+        StreamAccess.Ground ground = access.ground(account, form.kind().stream(name), permission);
+        Streams.Wish wish = new Streams.Wish(
+                form.kind(),
+                StreamForms.withDefaults(form.stream(name, settings), ground.replicas()),
+                protection == null ? ground.protects() : protection,
+                replaceDeleted);
+        if (dryRun) {
+            return Response.ok(changed(NODES.objectNode(), view(form, streams.tryCreate(account, ground, wish))))
+                    .build();
+        }
+        return idempotency.onceResuming(body, earlier -> {
+            ObjectNode made = view(form, streams.create(account, ground, wish.after(earlier)));
+            return Idempotency.Answer.created(
+                    made, made.path("etag").asText(), form.kind().path(account, wish.name()));
+        });
+    }
+
+    public Response get(String account, String bucket, Form form, Permission permission) {
+        return answer(show(account, bucket, form, permission));
+    }
+
+    public ObjectNode show(String account, String bucket, Form form, Permission permission) {
+        return view(form, find(account, bucket, form, permission));
+    }
+
+    public Response update(
+            String account,
+            String bucket,
+            Form form,
+            Permission permission,
+            String ifMatch,
+            boolean dryRun,
+            byte[] body) {
+        ObjectNode given = bodies.object(body);
+        Boolean protection = StreamForms.takeProtection(given);
+        refuseName(given);
+        ObjectNode settings = form.codec().toBroker(given);
+        StreamAccess.Found current = find(account, bucket, form, permission);
+        ObjectNode before = view(form, current);
+        Etags.require(ifMatch, before.path("etag").asText());
+        ObjectNode patch = form.patch(current.info().path("config"), settings);
+        ObjectNode config = streams.edited(current, patch, protection, permission);
+        if (dryRun) {
+            StreamAccess.Found after = streams.tryUpdate(current, config);
+            ObjectNode out = json.valueToTree(changed(before, view(form, after)));
+            out.set("impact", removals.impact(current, after.info().path("config")));
+            return Response.ok(out).build();
+        }
+        return answer(view(form, streams.update(current, form.kind(), config)));
+    }
+
+    public Response delete(
+            String account,
+            String bucket,
+            Form form,
+            Permission permission,
+            String ifMatch,
+            boolean dryRun,
+            boolean permanent) {
+        StreamAccess.Found current;
+        try {
+            current = find(account, bucket, form, permission);
+        } catch (ProblemException gone) {
+            if (!permanent || gone.code() != ErrorCode.DELETED_RECOVERABLE) {
+                throw gone;
+            }
+            StreamRecord deleted = access.deleted(account, form.kind().stream(bucket), permission);
+            if (dryRun) {
+                return Response.ok(DryRuns.action(affected(streams.remains(deleted))))
+                        .build();
+            }
+            streams.purge(deleted);
+            return Response.noContent().build();
+        }
+        Etags.require(ifMatch, current.etag());
+        if (dryRun) {
+            Instant until = streams.restorableUntil(current, permanent);
+            return Response.ok(new DryRun(true, NODES.arrayNode(), affected(current.info()), List.of(), until))
+                    .build();
+        }
+        streams.delete(current, form.kind(), permanent);
+        return Response.noContent().build();
+    }
+
+    public Response restore(
+            String account, String bucket, Form form, Permission permission, boolean dryRun, byte[] body) {
+        bodies.nothing(body);
+        String stream = form.kind().stream(bucket);
+        if (dryRun) {
+            streams.tryRestore(access.deleted(account, stream, permission));
+            return Response.ok(DryRuns.action(Map.of())).build();
+        }
+        return idempotency.onceResuming(body, earlier -> {
+            ObjectNode back = view(form, streams.restoreAgain(account, stream, permission, earlier));
+            return new Idempotency.Answer(200, back, back, back.path("etag").asText(), null);
+        });
+    }
+
+    public StreamAccess.Found find(String account, String bucket, Form form, Permission permission) {
+        return access.find(account, form.kind().stream(bucket), permission);
+    }
+
+    private static void refuseName(ObjectNode patch) {
+        if (patch.has("name")) {
+            throw ProblemException.invalidField(
+                    ErrorCode.IMMUTABLE_FIELD, "name", "immutable", "it cannot be changed after creation");
+        }
+    }
+
+    private static ObjectNode view(Form form, StreamAccess.Found found) {
+        JsonNode info = found.info();
+        ObjectNode out = NODES.objectNode();
+        out.put("account_id", found.account());
+        out.put("name", form.kind().name(found.name()));
+        out.put("stream_name", found.name());
+        out.setAll(form.codec().toApi(form.settings(info.path("config"))));
+        out.put("deletion_protection", found.deletionProtection());
+        form.describe(info, out);
+        out.put("bytes", info.at("/state/bytes").asLong());
+        out.set("created_at", Views.time(info.path("created")));
+        out.set("cluster", Views.cluster(info.get("cluster")));
+        out.put("region", StreamPlace.region(info).orElse(null));
+        out.put("etag", found.etag());
+        return out;
+    }
+
+    private static Map<String, Object> affected(JsonNode info) {
+        return Map.of(
+                "messages", info.at("/state/messages").asText("0"),
+                "bytes", info.at("/state/bytes").asLong(),
+                "consumers", info.at("/state/consumer_count").asLong());
+    }
+
+    private static DryRun changed(ObjectNode before, ObjectNode after) {
+        before.remove("etag");
+        after.remove(List.of("etag", "created_at", "cluster", "region", "bytes", "values"));
+        before.remove(List.of("created_at", "cluster", "region", "bytes", "values"));
+        return new DryRun(true, Views.changes(before, after), Map.of(), List.of(), null);
+    }
+
+    public static Response answer(ObjectNode shown) {
+        return Response.ok(shown).header("ETag", shown.path("etag").asText()).build();
+    }
+}

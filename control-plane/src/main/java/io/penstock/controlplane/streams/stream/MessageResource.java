@@ -1,0 +1,106 @@
+package io.penstock.controlplane.streams.stream;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.platform.audit.BrokerAudit;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.web.Requires;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.inject.Inject;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Response;
+import java.math.BigInteger;
+import java.util.Map;
+
+/** Single messages of a stream, by sequence. */
+@Path("/v1/accounts/{account}/streams/{stream}/messages")
+@Produces("application/json")
+@RunOnVirtualThread
+public class MessageResource {
+    @Inject
+    StreamAccess access;
+
+    @Inject
+    JetStream jetStream;
+
+    @Inject
+    BrokerAudit audit;
+
+    @GET
+    @Requires(Permission.MESSAGES_READ)
+    @Path("/{seq}")
+    public Messages.Message get(
+            @PathParam("account") String account, @PathParam("stream") String stream, @PathParam("seq") String seq) {
+        long number = sequence(seq);
+        access.require(account, stream, Permission.MESSAGES_READ);
+        ObjectNode query = JsonNodeFactory.instance.objectNode().put("seq", number);
+        return jetStream
+                .message(account, stream, query)
+                .map(message -> Messages.view(message, Integer.MAX_VALUE))
+                .orElseThrow(ProblemException::notFound);
+    }
+
+    @DELETE
+    @Requires(Permission.STREAMS_WRITE)
+    @Path("/{seq}")
+    public Response delete(
+            @PathParam("account") String account,
+            @PathParam("stream") String stream,
+            @PathParam("seq") String seq,
+            @QueryParam("erase") boolean erase,
+            @QueryParam("dry_run") boolean dryRun) {
+        long number = sequence(seq);
+        access.require(account, stream, Permission.STREAMS_WRITE);
+        if (dryRun) {
+            StreamForms.requireAllowed(jetStream.stream(account, stream), "deny_delete");
+            ObjectNode wanted = JsonNodeFactory.instance.objectNode().put("seq", number);
+            if (jetStream.message(account, stream, wanted).isEmpty()) {
+                throw ProblemException.notFound();
+            }
+            return Response.ok(DryRuns.action(Map.of("messages", "1"))).build();
+        }
+        ObjectNode body =
+                JsonNodeFactory.instance.objectNode().put("seq", number).put("no_erase", !erase);
+        audit.around(
+                account,
+                "message.deleted",
+                StreamKind.STREAM.path(account, stream) + "/messages/" + seq,
+                Map.of("erase", erase),
+                () -> jetStream.call(account, "STREAM.MSG.DELETE." + stream, body));
+        return Response.noContent().build();
+    }
+
+    /** The query parameter `max_payload`. */
+    public static int preview(String given) {
+        return given == null ? Messages.PREVIEW : (int) number("max_payload", given, 0, 1 << 20);
+    }
+
+    private static long sequence(String text) {
+        boolean fits = text.matches("\\d{1,19}") && new BigInteger(text).bitLength() < 64;
+        if (!fits) {
+            throw ProblemException.notFound();
+        }
+        return Long.parseLong(text);
+    }
+
+    /** A query parameter that is a whole number. */
+    public static long number(String name, String text, long min, long max) {
+        try {
+            long value = Long.parseLong(text);
+            if (value >= min && value <= max) {
+                return value;
+            }
+        } catch (NumberFormatException notANumber) {
+            throw ProblemException.invalidQuery(name, "must be a number");
+        }
+        throw ProblemException.invalidQuery(name, "must be from " + min + " to " + max);
+    }
+}

@@ -1,0 +1,60 @@
+package io.penstock.controlplane.streams.stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.controlplane.tenants.account.AccountViews;
+import jakarta.enterprise.context.ApplicationScoped;
+
+/** The broker has no dry run of a publish. These checks give the refusals that follow from the account's and the stream's settings. */
+@ApplicationScoped
+public class PublishChecks {
+    private static final int JETSTREAM_OFF = 10039;
+
+    private final AccountAccess access;
+    private final AccountViews accounts;
+    private final JetStream jetStream;
+
+    PublishChecks(AccountAccess access, AccountViews accounts, JetStream jetStream) {
+        this.access = access;
+        this.accounts = accounts;
+        this.jetStream = jetStream;
+    }
+
+    /** Checks a message against the account, and against the stream that would acknowledge it. */
+    public void requireAccepted(String account, String subject, long bytes) {
+        long limit = access.require(
+                account,
+                Permission.MESSAGES_WRITE,
+                (_, row) -> accounts.limits(row).payloadBytes());
+        if (limit >= 0 && bytes > limit) {
+            throw refusal("the payload has " + bytes + " bytes, and the account's payload_bytes is " + limit);
+        }
+        try {
+            jetStream.streamsAsKnown(account, subject).stream()
+                    .filter(info -> !info.at("/config/no_ack").asBoolean())
+                    .forEach(info -> requireAcceptedBy(info, bytes));
+        } catch (ProblemException refused) {
+            if (!Integer.valueOf(JETSTREAM_OFF).equals(refused.params().get("err_code"))) {
+                throw refused;
+            }
+        }
+    }
+
+    public static void requireAcceptedBy(JsonNode stream, long bytes) {
+        if (stream.at("/config/sealed").asBoolean()) {
+            throw refusal("the stream has sealed set");
+        }
+        long limit = stream.at("/config/max_msg_size").asLong();
+        if (limit > 0 && bytes > limit) {
+            throw refusal("the payload has " + bytes + " bytes, and the stream's max_msg_size is " + limit);
+        }
+    }
+
+    public static ProblemException refusal(String reason) {
+        return ProblemException.of(ErrorCode.BROKER_REJECTED, "The broker would refuse: " + reason + ".");
+    }
+}

@@ -1,0 +1,241 @@
+package io.penstock.controlplane.streams.stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.StreamSubjects;
+import io.penstock.controlplane.platform.web.SubjectPatterns;
+import io.penstock.controlplane.streams.stream.StreamAccess.Found;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.OptionalLong;
+
+/**
+ * Counts the stored messages that a new configuration removes. It reads counters and a few messages of the broker, never the whole
+ * stream. Where it cannot count it estimates, and an estimate is 0 only when nothing goes.
+ */
+@ApplicationScoped
+public class Removals {
+    /** The most subjects, or sequences of deleted messages, that are fetched for a count. */
+    private static final int MOST_FETCHED = 100_000;
+
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+
+    private final JetStream jetStream;
+    private final StreamSubjects subjects;
+    private final Clock clock;
+
+    Removals(JetStream jetStream, StreamSubjects subjects, Clock clock) {
+        this.subjects = subjects;
+        this.jetStream = jetStream;
+        this.clock = clock;
+    }
+
+    private record Count(long messages, boolean exact) {
+        static final Count NONE = new Count(0, true);
+
+        /** For two rules that both remove from the start of the stream. */
+        Count longer(Count other) {
+            return new Count(Math.max(messages, other.messages), exact && other.exact);
+        }
+
+        /** For two rules that may or may not remove the same messages. */
+        Count beside(Count other) {
+            Count longer = longer(other);
+            return new Count(longer.messages, longer.exact && (messages == 0 || other.messages == 0));
+        }
+    }
+
+    /** The `impact` of the dry run of a stream's update. */
+    ObjectNode impact(Found stream, JsonNode next) {
+        JsonNode state = stream.info().path("state");
+        long messages = state.path("messages").asLong();
+        boolean nothing = messages == 0 || next.equals(stream.info().path("config"));
+        return impact(
+                state,
+                nothing
+                        ? Count.NONE
+                        : count(stream, next, messages, state.path("bytes").asLong()));
+    }
+
+    /** The `impact` of deleting a consumer: an interest stream loses what only this consumer still needs. */
+    public ObjectNode ofConsumerDeletion(String account, JsonNode consumer) {
+        return ofConsumer(account, consumer, List.of());
+    }
+
+    /** The `impact` of a consumer's new configuration: an interest stream loses what its filter no longer matches. */
+    public ObjectNode ofConsumerUpdate(String account, JsonNode consumer, JsonNode next) {
+        List<String> filters = filters(next);
+        boolean narrower = filters(consumer.path("config")).stream()
+                .anyMatch(old -> filters.stream().noneMatch(filter -> SubjectPatterns.isWithin(old, filter)));
+        return narrower ? ofConsumer(account, consumer, filters) : impact(NODES.objectNode(), Count.NONE);
+    }
+
+    private static List<String> filters(JsonNode config) {
+        List<String> many = config.path("filter_subjects")
+                .valueStream()
+                .map(JsonNode::asText)
+                .toList();
+        String one = config.path("filter_subject").asText();
+        return many.isEmpty() ? List.of(one.isEmpty() ? ">" : one) : many;
+    }
+
+    private ObjectNode ofConsumer(String account, JsonNode consumer, List<String> filters) {
+        String stream = consumer.path("stream_name").asText();
+        JsonNode info = jetStream.stream(account, stream);
+        JsonNode state = info.path("state");
+        if (!"interest".equals(info.at("/config/retention").asText())) {
+            return impact(state, Count.NONE);
+        }
+        long messages = state.path("messages").asLong();
+        List<Long> others = jetStream.consumers(account, stream).stream()
+                .filter(other -> !other.path("name").equals(consumer.path("name")))
+                .map(Removals::needed)
+                .filter(count -> count > 0)
+                .toList();
+        long unneeded =
+                Math.max(0, messages - others.stream().max(Long::compare).orElse(0L));
+        if (filters.isEmpty()) {
+            long most = Math.min(unneeded, others.isEmpty() ? messages : needed(consumer));
+            return impact(state, new Count(most, others.size() <= 1 || most == 0));
+        }
+        OptionalLong unmatched = state.path("num_subjects").asLong() <= MOST_FETCHED
+                ? unmatched(account, stream, filters)
+                : OptionalLong.empty();
+        long most = Math.min(unmatched.orElse(messages), Math.min(unneeded, needed(consumer)));
+        return impact(state, new Count(most, (unmatched.isPresent() && others.isEmpty()) || most == 0));
+    }
+
+    private OptionalLong unmatched(String account, String stream, List<String> filters) {
+        return subjects.sum(
+                new StreamSubjects.Query(account, stream, ">"),
+                held -> filters.stream().anyMatch(filter -> SubjectPatterns.isWithin(held.name(), filter))
+                        ? 0
+                        : held.messages());
+    }
+
+    /** Messages that the consumer still has to get or acknowledge. */
+    private static long needed(JsonNode consumer) {
+        return consumer.path("num_pending").asLong()
+                + consumer.path("num_ack_pending").asLong();
+    }
+
+    private static ObjectNode impact(JsonNode state, Count count) {
+        long messages = state.path("messages").asLong();
+        long bytes = state.path("bytes").asLong();
+        long removed = Math.min(messages, count.messages());
+        ObjectNode impact = NODES.objectNode();
+        impact.putObject("removes")
+                .put("messages", Long.toString(removed))
+                .put("bytes", removed == messages ? bytes : Math.round((double) bytes * removed / messages))
+                .put("exact", count.exact());
+        return impact;
+    }
+
+    private Count count(Found stream, JsonNode next, long messages, long bytes) {
+        Count unwanted = withoutInterest(stream, next, messages);
+        if (unwanted.exact() && unwanted.messages() == messages) {
+            return unwanted;
+        }
+        Count perSubject = overSubjectLimit(stream, next, messages);
+        Count overLimits = Count.NONE;
+        // With `discard: new` the broker refuses new messages and keeps those that it has.
+        if (!"new".equals(next.path("discard").asText())) {
+            overLimits = overCount(next, messages).longer(overSize(next, messages, bytes));
+        }
+        Count tooOld = tooOld(stream, next, messages);
+        // The limits of the whole stream remove only what the limit per subject leaves above them.
+        Count limited = perSubject.longer(overLimits);
+        return (perSubject.messages() == 0 ? limited.longer(tooOld) : limited.beside(tooOld)).beside(unwanted);
+    }
+
+    private static Count overCount(JsonNode next, long messages) {
+        long limit = next.path("max_msgs").asLong();
+        return limit > 0 && messages > limit ? new Count(messages - limit, true) : Count.NONE;
+    }
+
+    private static Count overSize(JsonNode next, long messages, long bytes) {
+        long limit = next.path("max_bytes").asLong();
+        if (limit <= 0 || bytes <= limit) {
+            return Count.NONE;
+        }
+        return new Count((long) Math.ceil((double) (bytes - limit) * messages / bytes), false);
+    }
+
+    private Count overSubjectLimit(Found stream, JsonNode next, long messages) {
+        long limit = next.path("max_msgs_per_subject").asLong();
+        if (!isLower(limit, stream.info().at("/config/max_msgs_per_subject").asLong())) {
+            return Count.NONE;
+        }
+        long count = stream.info().at("/state/num_subjects").asLong();
+        OptionalLong over = count > MOST_FETCHED
+                ? OptionalLong.empty()
+                : subjects.sum(
+                        new StreamSubjects.Query(stream.account(), stream.name(), ">"),
+                        held -> Math.max(0, held.messages() - limit));
+        if (over.isEmpty()) {
+            // The most that can go: every subject has one message, and one subject has all the others.
+            long most = Math.max(0, messages - count - (limit - 1));
+            return new Count(most, limit == 1 || most == 0);
+        }
+        return new Count(over.getAsLong(), true);
+    }
+
+    private Count tooOld(Found stream, JsonNode next, long messages) {
+        long age = next.path("max_age").asLong();
+        if (!isLower(age, stream.info().at("/config/max_age").asLong())) {
+            return Count.NONE;
+        }
+        Instant horizon = clock.instant().minusNanos(age);
+        if (horizon.isBefore(Instant.EPOCH)) {
+            return Count.NONE;
+        }
+        ObjectNode query = NODES.objectNode().put("start_time", horizon.toString());
+        Count old = jetStream
+                .message(stream.account(), stream.name(), query)
+                .map(kept -> before(stream, kept.path("seq").asLong()))
+                .orElse(new Count(messages, true));
+        // A message with `Nats-TTL: never` outlives the age limit.
+        boolean exceptions = old.messages() > 0 && next.path("allow_msg_ttl").asBoolean();
+        return new Count(old.messages(), old.exact() && !exceptions);
+    }
+
+    private Count before(Found stream, long sequence) {
+        JsonNode state = stream.info().path("state");
+        long span = sequence - state.path("first_seq").asLong();
+        long deleted = state.path("num_deleted").asLong();
+        if (span <= 0 || deleted == 0) {
+            return new Count(Math.max(0, span), true);
+        }
+        if (deleted > MOST_FETCHED) {
+            long messages = state.path("messages").asLong();
+            return new Count((long) Math.ceil((double) span * messages / (messages + deleted)), false);
+        }
+        ObjectNode query = NODES.objectNode().put("deleted_details", true);
+        JsonNode detailed =
+                jetStream.stream(stream.account(), stream.name(), query).path("state");
+        return new Count(Purges.before(detailed, sequence), true);
+    }
+
+    /** A stream that changes to interest retention loses what no consumer still has to get or acknowledge. */
+    private Count withoutInterest(Found stream, JsonNode next, long messages) {
+        if (!"interest".equals(next.path("retention").asText())
+                || "interest".equals(stream.info().at("/config/retention").asText())) {
+            return Count.NONE;
+        }
+        List<Long> wanted = jetStream.consumers(stream.account(), stream.name()).stream()
+                .map(Removals::needed)
+                .filter(count -> count > 0)
+                .toList();
+        long most = Math.max(0, messages - wanted.stream().max(Long::compare).orElse(0L));
+        return new Count(most, wanted.size() <= 1 || most == 0);
+    }
+
+    /** 0 and -1 are no limit. */
+    private static boolean isLower(long limit, long before) {
+        return limit > 0 && (before <= 0 || limit < before);
+    }
+}

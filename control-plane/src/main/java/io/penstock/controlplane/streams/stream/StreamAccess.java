@@ -1,0 +1,240 @@
+package io.penstock.controlplane.streams.stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.MetadataFlag;
+import io.penstock.controlplane.clients.broker.StreamPlace;
+import io.penstock.controlplane.clients.broker.Views;
+import io.penstock.controlplane.clients.region.Region;
+import io.penstock.controlplane.clients.region.RegionHealth;
+import io.penstock.controlplane.clients.region.Regions;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.platform.web.JsonSettings;
+import io.penstock.controlplane.platform.web.Names;
+import io.penstock.controlplane.platform.web.SubjectPatterns;
+import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.controlplane.tenants.account.AccountRegions;
+import io.penstock.controlplane.tenants.project.DefaultReplicas;
+import io.penstock.controlplane.tenants.project.ProjectEntity;
+import io.penstock.controlplane.tenants.project.ProjectRepository;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+
+/** The way to a stream: rights first, then whether it is deleted, then what the broker says of it. */
+@ApplicationScoped
+public class StreamAccess {
+    @Inject
+    DefaultReplicas replicas;
+
+    @Inject
+    AccountAccess access;
+
+    @Inject
+    ProjectRepository projects;
+
+    @Inject
+    StreamRecords records;
+
+    @Inject
+    JetStream jetStream;
+
+    @Inject
+    AccountRegions regions;
+
+    @Inject
+    Tenancy tenancy;
+
+    /** A living stream. */
+    public record Found(String account, JsonNode info, boolean deletionProtection) {
+        /** A client may have set the protection in the metadata when it made the stream. */
+        public Found {
+            deletionProtection = deletionProtection || MetadataFlag.DELETION_PROTECTION.isSet(info.path("config"));
+        }
+
+        public String name() {
+            return info.at("/config/name").asText();
+        }
+
+        /** Whether the stream stores what is published on this subject. */
+        public boolean takes(String subject) {
+            return SubjectPatterns.isPattern(subject)
+                    && info.at("/config/subjects")
+                            .valueStream()
+                            .anyMatch(own -> SubjectPatterns.isWithin(subject, own.asText()));
+        }
+
+        String etag() {
+            return Views.etag(info, deletionProtection);
+        }
+    }
+
+    /**
+     * What is known before a stream is made: the record under its name, whether new ones are protected, how many
+     * replicas they get when nobody says, and the account's regions with its home first.
+     */
+    record Ground(Optional<StreamRecord> record, boolean protects, ReplicaRule replicas, List<Region> regions) {}
+
+    /** Streams, and the regions that could not be asked for theirs. */
+    record Listed(List<Found> found, List<String> missingRegions) {}
+
+    /** 404 for a name that no stream can have. */
+    public static String checked(String name) {
+        if (!Names.isBrokerName(name) || StreamKind.storesSnapshot(name)) {
+            throw ProblemException.notFound();
+        }
+        return name;
+    }
+
+    /** The stream, 410 when it is deleted and can be restored. */
+    public Found find(String account, String stream, Permission permission) {
+        return find(account, stream, null, permission);
+    }
+
+    /** @param region which region's stream of this name is meant; may be null unless two regions have one and it is to change */
+    Found find(String account, String stream, String region, Permission permission) {
+        Found found = ask(account, stream, permission, api(account, region, permission)::stream);
+        List<String> others = StreamPlace.namesakes(found.info());
+        if (region == null && permission.changes() && !others.isEmpty()) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT,
+                    "Regions " + StreamPlace.region(found.info()).orElse("") + " and " + String.join(", ", others)
+                            + " each have a stream of this name, made while they were cut off. Delete one of them with"
+                            + " ?region=NAME&permanent=true first.");
+        }
+        return found;
+    }
+
+    /** For background work, which has no caller whose rights count. Empty when the stream is gone or deleted. */
+    public Optional<Found> living(String orgId, String account, String stream) {
+        Optional<StreamRecord> record = tenancy.runAs(orgId, _ -> records.find(account, stream));
+        return JetStream.ifThere(() -> jetStream.stream(account, stream))
+                .filter(info -> record.isEmpty() || !record.get().deleted(info))
+                .map(info -> new Found(
+                        account, info, record.isPresent() && record.get().deletionProtection()));
+    }
+
+    private JetStream api(String account, String region, Permission permission) {
+        if (region == null) {
+            return jetStream;
+        }
+        List<Region> open = access.require(account, permission, (scope, row) -> regions.open(row));
+        if (!Regions.names(open).contains(region)) {
+            throw ProblemException.invalidQuery("region", "can be " + String.join(", ", Regions.names(open)));
+        }
+        return open.size() == 1 ? jetStream : jetStream.in(region);
+    }
+
+    /** Refuses the body's field {@code region} unless the account is open there. */
+    public void requireOpen(String account, String region, Permission permission) {
+        Region _ =
+                Placing.among(access.require(account, permission, (scope, row) -> regions.open(row)), region, "region");
+    }
+
+    /** As {@link #find}, also when the stream has no quorum: its page then shows which replicas are missing. */
+    Found show(String account, String stream, String region) {
+        return ask(
+                account, stream, Permission.STREAMS_READ, api(account, region, Permission.STREAMS_READ)::streamAsKnown);
+    }
+
+    private Found ask(String account, String stream, Permission permission, BiFunction<String, String, JsonNode> call) {
+        String name = checked(stream);
+        Optional<StreamRecord> record =
+                access.require(account, permission, (scope, row) -> records.find(account, name));
+        JsonNode info = call.apply(account, name);
+        record.filter(one -> one.deleted(info)).ifPresent(one -> {
+            throw gone(one);
+        });
+        return new Found(account, info, record.isPresent() && record.get().deletionProtection());
+    }
+
+    /** As {@link #find}, for what needs nothing of the stream but that it is there; asks the broker only where it may be deleted. */
+    public void require(String account, String stream, Permission permission) {
+        String name = checked(stream);
+        Optional<StreamRecord> record =
+                access.require(account, permission, (scope, row) -> records.find(account, name));
+        if (record.isPresent()
+                && record.get().deletedAt() != null
+                && record.get().deleted(jetStream.stream(account, name))) {
+            throw gone(record.get());
+        }
+    }
+
+    /** The record of a deleted stream and what the broker says; 404 when there is none, 409 when the stream lives. */
+    StreamRecord deleted(String account, String stream, Permission permission) {
+        String name = checked(stream);
+        Optional<StreamRecord> record =
+                access.require(account, permission, (scope, row) -> records.find(account, name));
+        JsonNode info = jetStream.stream(account, name);
+        return record.filter(one -> one.deleted(info))
+                .orElseThrow(() -> ProblemException.of(ErrorCode.STATE_CONFLICT, "It is not deleted."));
+    }
+
+    Ground ground(String account, String name, Permission permission) {
+        return access.require(account, permission, (scope, row) -> {
+            ProjectEntity project = projects.findById(row.projectId);
+            return new Ground(
+                    records.find(account, name),
+                    project.isProduction(),
+                    new ReplicaRule(replicas.of(project), project.minReplicas),
+                    regions.open(row));
+        });
+    }
+
+    /**
+     * The living streams of a kind in order of names; with a subject only those that keep it. Those of a region that
+     * is away are left out; 503 when all of the account's regions are.
+     *
+     * @param allowStale whether streams without a leader are listed, without their state, instead of a 503
+     */
+    public List<Found> list(
+            String account, String subject, StreamKind kind, Permission permission, boolean allowStale) {
+        return listed(account, subject, kind, permission, allowStale).found();
+    }
+
+    Listed listed(String account, String subject, StreamKind kind, Permission permission, boolean allowStale) {
+        record Known(Map<String, StreamRecord> records, List<Region> open) {}
+        Known stored = access.require(
+                account, permission, (scope, row) -> new Known(records.ofAccount(account), regions.open(row)));
+        Map<String, StreamRecord> known = stored.records();
+        JetStream.StreamList all = jetStream.list(account, subject, allowStale);
+        if (!allowStale && all.missingRegions().containsAll(Regions.names(stored.open()))) {
+            throw RegionHealth.away(all.missingRegions(), "Try again when it is back.");
+        }
+        List<Found> found = all.streams().stream()
+                .filter(info -> kind.holds(info.at("/config/name").asText()))
+                .filter(info -> {
+                    StreamRecord record = known.get(info.at("/config/name").asText());
+                    return record == null || !record.deleted(info);
+                })
+                .map(info -> {
+                    StreamRecord record = known.get(info.at("/config/name").asText());
+                    return new Found(account, info, record != null && record.deletionProtection());
+                })
+                .sorted(Comparator.comparing(Found::name))
+                .collect(Collectors.toList());
+        return new Listed(found, all.missingRegions());
+    }
+
+    public static ObjectNode view(Found found) {
+        return Views.stream(found.account(), found.info(), found.deletionProtection());
+    }
+
+    private static ProblemException gone(StreamRecord record) {
+        String path = StreamKind.of(record.name()).path(record.account(), record.name());
+        return ProblemException.of(
+                        ErrorCode.DELETED_RECOVERABLE,
+                        "It is deleted. POST " + path + "/actions/restore brings it back.")
+                .param("deleted_at", JsonSettings.format(record.deletedAt()))
+                .param("purge_at", JsonSettings.format(record.purgeAt()));
+    }
+}

@@ -1,0 +1,43 @@
+package io.penstock.controlplane.streams.stream;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.MetadataFlag;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Makes and extends the streams that other features need, by the same rules as a user's own request. */
+@ApplicationScoped
+public class StreamSetup {
+    private final StreamAccess access;
+    private final Streams streams;
+
+    StreamSetup(StreamAccess access, Streams streams) {
+        this.access = access;
+        this.streams = streams;
+    }
+
+    /** @param earlier when a run of the same call began that may have made the stream */
+    public StreamAccess.Found create(
+            String account, StreamKind kind, ObjectNode config, boolean dryRun, Optional<Instant> earlier) {
+        StreamForms.requireName(config);
+        Permission permission = kind == StreamKind.KV_BUCKET ? Permission.KV_WRITE : Permission.STREAMS_WRITE;
+        StreamAccess.Ground ground = access.ground(account, config.path("name").asText(), permission);
+        Streams.Wish wish = new Streams.Wish(
+                kind, StreamForms.withDefaults(config, ground.replicas()), ground.protects(), false, earlier);
+        return dryRun ? streams.tryCreate(account, ground, wish) : streams.create(account, ground, wish);
+    }
+
+    public void addSubject(String account, String stream, String subject, boolean dryRun) {
+        StreamAccess.Found current = access.find(account, stream, Permission.STREAMS_WRITE);
+        ObjectNode config = current.info().path("config").deepCopy();
+        config.withArrayProperty("subjects").add(subject);
+        config = MetadataFlag.DELETION_PROTECTION.set(config, current.deletionProtection());
+        if (dryRun) {
+            streams.tryUpdate(current, config);
+        } else {
+            streams.update(current, StreamKind.STREAM, config);
+        }
+    }
+}

@@ -1,0 +1,351 @@
+package io.penstock.controlplane.streams.stream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.ConfigCodec;
+import io.penstock.controlplane.clients.broker.Configs;
+import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.MetadataFlag;
+import io.penstock.controlplane.clients.broker.StreamPlace;
+import io.penstock.controlplane.clients.broker.Views;
+import io.penstock.controlplane.platform.audit.BrokerAudit;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.platform.web.JsonSettings;
+import io.penstock.controlplane.platform.web.RequestInfo;
+import io.penstock.controlplane.streams.stream.StreamAccess.Found;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Changes of streams, those of buckets too, and what they would do. */
+@ApplicationScoped
+public class Streams {
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+    /** Fields the broker never changes; it says so less clearly. */
+    private static final List<String> FIXED =
+            List.of("name", "storage", "first_seq", "allow_msg_counter", "persist_mode");
+
+    @Inject
+    JetStream jetStream;
+
+    @Inject
+    StreamRecords records;
+
+    @Inject
+    StreamAccess access;
+
+    @Inject
+    Trash trash;
+
+    @Inject
+    StreamChecks checks;
+
+    @Inject
+    Placing placing;
+
+    @Inject
+    BrokerAudit audit;
+
+    @Inject
+    Tenancy tenancy;
+
+    @Inject
+    RequestInfo request;
+
+    @Inject
+    Clock clock;
+
+    /**
+     * A stream to make: its configuration as the broker takes it, and our own settings. `earlier` is when a run of the same call began
+     * that may have made it.
+     */
+    public record Wish(
+            StreamKind kind,
+            ObjectNode config,
+            boolean deletionProtection,
+            boolean replaceDeleted,
+            Optional<Instant> earlier) {
+        /** As it is when nobody has tried before. */
+        public Wish(StreamKind kind, ObjectNode config, boolean deletionProtection, boolean replaceDeleted) {
+            this(kind, config, deletionProtection, replaceDeleted, Optional.empty());
+        }
+
+        public Wish after(Optional<Instant> run) {
+            return new Wish(kind, config, deletionProtection, replaceDeleted, run);
+        }
+
+        String name() {
+            return config.path("name").asText();
+        }
+
+        ObjectNode forBroker() {
+            return MetadataFlag.DELETION_PROTECTION.set(config, deletionProtection);
+        }
+    }
+
+    Found create(String account, StreamAccess.Ground ground, Wish wish) {
+        JetStream there = placing.forNew(ground.regions(), wish.config());
+        toReplace(account, ground, wish).ifPresent(deleted -> {
+            // The deleted stream is lost for good, so the broker must be willing to make the new one.
+            checks.through(there).replace(account, wish.forBroker(), jetStream.stream(account, wish.name()));
+            trash.purge(deleted);
+        });
+        JsonNode info = audit.around(
+                account,
+                wish.kind().noun() + ".created",
+                wish.kind().path(account, wish.name()),
+                Map.of("config", shown(wish.config())),
+                () -> there.ensure(account, "STREAM.CREATE." + wish.name(), wish.forBroker()),
+                (scope, made) -> {
+                    if (ground.record().isPresent()) {
+                        trash.forget(account, wish.name());
+                    }
+                    if (wish.deletionProtection()) {
+                        records.protect(scope, account, wish.name(), true);
+                    }
+                });
+        return new Found(account, info, wish.deletionProtection());
+    }
+
+    /** The stream as {@link #create} would make it, or the refusal that it would get. */
+    Found tryCreate(String account, StreamAccess.Ground ground, Wish wish) {
+        StreamChecks there = checks.through(placing.forNew(ground.regions(), wish.config()));
+        JsonNode config = toReplace(account, ground, wish).isPresent()
+                ? there.replace(account, wish.forBroker(), jetStream.stream(account, wish.name()))
+                : there.create(account, wish.forBroker());
+        ObjectNode info = NODES.objectNode();
+        info.set("config", config);
+        info.put("created", clock.instant().toString());
+        return new Found(account, info, wish.deletionProtection());
+    }
+
+    /** Refuses a name that is taken, by a deleted stream too unless that is to be replaced. Returns the one to replace. */
+    private Optional<StreamRecord> toReplace(String account, StreamAccess.Ground ground, Wish wish) {
+        JsonNode there;
+        try {
+            there = jetStream.stream(account, wish.name());
+        } catch (ProblemException absent) {
+            if (absent.code() == ErrorCode.NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw absent;
+        }
+        StreamRecord deleted = ground.record().filter(one -> one.deleted(there)).orElse(null);
+        if (deleted == null && Views.madeSince(there, wish.earlier())) {
+            return Optional.empty();
+        }
+        if (deleted == null) {
+            throw ProblemException.of(ErrorCode.ALREADY_EXISTS, "The name is taken here. Choose another one.")
+                    .param("err_code", 10058);
+        }
+        if (!wish.replaceDeleted()) {
+            throw ProblemException.of(
+                            ErrorCode.ALREADY_EXISTS,
+                            "The name belongs to a deleted one that can still be restored. Restore it with POST "
+                                    + wish.kind().path(account, wish.name())
+                                    + "/actions/restore, or create with replace_deleted=true to lose it for good.")
+                    .param("recoverable", true)
+                    .param("purge_at", JsonSettings.format(deleted.purgeAt()));
+        }
+        return Optional.of(deleted);
+    }
+
+    /** The broker's configuration after a merge patch. `deletionProtection` null leaves it. */
+    ObjectNode edited(Found current, ObjectNode patch, Boolean deletionProtection, Permission permission) {
+        JsonNode before = current.info().path("config");
+        ObjectNode config = MetadataFlag.SINGLE_REPLICA.set(
+                merged(current.info(), patch), MetadataFlag.SINGLE_REPLICA.isSet(before));
+        JsonNode replicas = patch.path("num_replicas");
+        if (!replicas.isMissingNode() && !ConfigCodec.same(replicas, before.get("num_replicas"))) {
+            config = access.ground(current.account(), current.name(), permission)
+                    .replicas()
+                    .apply(config, replicas);
+        }
+        return MetadataFlag.DELETION_PROTECTION.set(
+                config, deletionProtection == null ? current.deletionProtection() : deletionProtection);
+    }
+
+    /** Stores a configuration that {@link #edited} gave. */
+    Found update(Found current, StreamKind kind, ObjectNode config) {
+        boolean protection = MetadataFlag.DELETION_PROTECTION.isSet(config);
+        boolean same = config.equals(current.info().path("config"));
+        if (same && protection == current.deletionProtection()) {
+            return current;
+        }
+        String account = current.account();
+        String name = current.name();
+        JsonNode info = audit.around(
+                account,
+                kind.noun() + (isPromotion(current.info().path("config"), config) ? ".promoted" : ".updated"),
+                kind.path(account, name),
+                Map.of("changes", changes(current, config), "deletion_protection", protection),
+                () -> same
+                        ? current.info()
+                        : jetStream.of(current.info()).ensure(account, "STREAM.UPDATE." + name, config),
+                (scope, updated) -> {
+                    if (protection != current.deletionProtection()) {
+                        records.protect(scope, account, name, protection);
+                    }
+                });
+        return new Found(account, info, protection);
+    }
+
+    /** The stream as {@link #update} would leave it, or the refusal that it would get. */
+    Found tryUpdate(Found current, ObjectNode config) {
+        if (config.equals(current.info().path("config"))) {
+            return new Found(current.account(), current.info(), false);
+        }
+        ObjectNode info = current.info().deepCopy();
+        info.set("config", checks.through(jetStream.of(current.info())).update(current.account(), config));
+        return new Found(current.account(), info, false);
+    }
+
+    static JsonNode changes(Found before, JsonNode after) {
+        return Views.changes(shown(before.info().path("config")), shown(after));
+    }
+
+    static ObjectNode shown(JsonNode config) {
+        return Configs.STREAM.toApi(MetadataFlag.hidden(config));
+    }
+
+    /** Until when a deletion now could be taken back; null when it would be final. */
+    public Instant restorableUntil(Found current, boolean permanent) {
+        if (current.deletionProtection()) {
+            throw ProblemException.of(
+                    ErrorCode.DELETION_PROTECTED,
+                    "It is protected from deletion. Set deletion_protection to false first.");
+        }
+        boolean empty = current.info().at("/state/messages").asLong() == 0;
+        if (!permanent && !empty && !StreamPlace.namesakes(current.info()).isEmpty()) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT,
+                    "A deleted stream keeps its name, so the conflict would stay. Copy what you need, then delete it with permanent=true.");
+        }
+        return permanent || empty ? null : trash.purgeAt();
+    }
+
+    /** For a while only, unless there is nothing in it or `permanent` says so. */
+    public void delete(Found current, StreamKind kind, boolean permanent) {
+        Instant purgeAt = restorableUntil(current, permanent);
+        String account = current.account();
+        String name = current.name();
+        Map<String, Object> details = Map.of("affected", affected(current.info()), "permanent", purgeAt == null);
+        if (purgeAt == null) {
+            audit.around(
+                    account,
+                    kind.noun() + ".deleted",
+                    kind.path(account, name),
+                    details,
+                    () -> jetStream.of(current.info()).delete(account, "STREAM.DELETE." + name),
+                    (scope, answer) -> records.forget(account, name));
+            return;
+        }
+        ObjectNode saved = trash.save(account, current.info());
+        tenancy.onResource(request.principal(), account, scope -> {
+            trash.note(scope, account, current.info(), saved, purgeAt);
+            return null;
+        });
+        try {
+            audit.around(
+                    account,
+                    kind.noun() + ".deleted",
+                    kind.path(account, name),
+                    details,
+                    () -> trash.close(account, saved));
+        } catch (ProblemException refused) {
+            tenancy.onResource(request.principal(), account, scope -> {
+                trash.forget(account, name);
+                return null;
+            });
+            throw refused;
+        }
+    }
+
+    /** What the broker still holds of a deleted stream. */
+    JsonNode remains(StreamRecord record) {
+        return jetStream.stream(record.account(), record.name());
+    }
+
+    /** What is deleted already, for good. */
+    void purge(StreamRecord record) {
+        StreamKind kind = StreamKind.of(record.name());
+        audit.around(
+                record.account(),
+                kind.noun() + ".purged",
+                kind.path(record.account(), record.name()),
+                Map.of("messages", record.messages()),
+                () -> {
+                    trash.purge(record);
+                    return NODES.objectNode();
+                },
+                (scope, answer) -> trash.forget(record.account(), record.name()));
+    }
+
+    /** A restore that an earlier run of the same call may have ended already. */
+    Found restoreAgain(String account, String stream, Permission permission, Optional<Instant> earlier) {
+        try {
+            return restore(access.deleted(account, stream, permission));
+        } catch (ProblemException refused) {
+            if (refused.code() == ErrorCode.STATE_CONFLICT && earlier.isPresent()) {
+                return access.find(account, stream, permission);
+            }
+            throw refused;
+        }
+    }
+
+    private Found restore(StreamRecord record) {
+        StreamKind kind = StreamKind.of(record.name());
+        JsonNode info = audit.around(
+                record.account(),
+                kind.noun() + ".restored",
+                kind.path(record.account(), record.name()),
+                Map.of(),
+                () -> trash.open(record),
+                (scope, answer) -> trash.forget(record.account(), record.name()));
+        return new Found(record.account(), info, false);
+    }
+
+    /** The stream as a restore would make it. */
+    Found tryRestore(StreamRecord record) {
+        JsonNode config = checks.update(record.account(), trash.savedConfig(record));
+        ObjectNode info = jetStream.stream(record.account(), record.name()).deepCopy();
+        info.set("config", config);
+        return new Found(record.account(), info, false);
+    }
+
+    static ObjectNode affected(JsonNode info) {
+        JsonNode state = info.path("state");
+        ObjectNode out = NODES.objectNode();
+        out.put("messages", state.path("messages").asText("0"));
+        out.put("bytes", state.path("bytes").asLong());
+        out.put("consumers", state.path("consumer_count").asLong());
+        return out;
+    }
+
+    private static ObjectNode merged(JsonNode current, ObjectNode patch) {
+        JsonNode config = current.path("config");
+        for (String field : FIXED) {
+            if (patch.has(field) && !ConfigCodec.same(patch.get(field), config.get(field))) {
+                throw ProblemException.invalidField(
+                        ErrorCode.IMMUTABLE_FIELD, field, "immutable", "it cannot be changed after creation");
+            }
+        }
+        ObjectNode merged = ConfigCodec.merge(config, patch);
+        if (isPromotion(config, merged) && !patch.has("mirror_direct")) {
+            merged.remove("mirror_direct");
+        }
+        return merged;
+    }
+
+    private static boolean isPromotion(JsonNode before, JsonNode after) {
+        return before.hasNonNull("mirror") && !after.hasNonNull("mirror");
+    }
+}

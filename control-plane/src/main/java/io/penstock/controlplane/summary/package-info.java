@@ -1,2 +1,0 @@
-/** Lists of an account's streams and consumers with their health, filtered, sorted and paged on the server. */
-package io.penstock.controlplane.summary;

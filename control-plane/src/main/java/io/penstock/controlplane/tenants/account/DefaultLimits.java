@@ -1,0 +1,51 @@
+package io.penstock.controlplane.tenants.account;
+
+import io.penstock.controlplane.tenants.plan.Limit;
+import io.penstock.controlplane.tenants.plan.Room;
+import java.util.Collection;
+
+/** The limits that an account gets where none are given: the usual ones, cut down to what the plan has left. Pure. */
+public record DefaultLimits(Room room, String accountId, long maxPayloadBytes) {
+    public AccountLimits account() {
+        AccountLimits usual = AccountLimits.initial();
+        return new AccountLimits(
+                count(Limit.CONNECTIONS, usual.connections(), 1),
+                fit(Limit.LEAF_NODES, usual.leafNodes(), 1),
+                fit(Limit.SUBSCRIPTIONS, usual.subscriptions(), 1),
+                Math.min(maxPayloadBytes, fit(Limit.PAYLOAD_BYTES, usual.payloadBytes(), 1)),
+                fit(Limit.IMPORTS, usual.imports(), 1),
+                fit(Limit.EXPORTS, usual.exports(), 1),
+                usual.wildcardExports(),
+                usual.bearerTokensAllowed(),
+                jetStream(1, 1),
+                null);
+    }
+
+    /** For each of these tiers, so that all of them together fit. */
+    public AccountLimits.JetStream tier(Collection<String> tiers) {
+        return jetStream(
+                tiers.size(), tiers.stream().mapToInt(AccountShare::replicas).sum());
+    }
+
+    private AccountLimits.JetStream jetStream(int tiers, int replicas) {
+        AccountLimits.JetStream usual = AccountLimits.JetStream.initial();
+        return new AccountLimits.JetStream(
+                fit(Limit.MEMORY_BYTES, usual.memoryBytes(), replicas),
+                fit(Limit.STORAGE_BYTES, usual.storageBytes(), replicas),
+                count(Limit.STREAMS, usual.streams(), tiers),
+                count(Limit.CONSUMERS, usual.consumers(), tiers),
+                count(Limit.MAX_ACK_PENDING, usual.maxAckPending(), 1),
+                usual.memoryMaxStreamBytes(),
+                usual.storageMaxStreamBytes(),
+                usual.maxBytesRequired());
+    }
+
+    /** Never 0, which would mean unlimited streams or an account that nobody can connect to. The pool then refuses the 1. */
+    private long count(Limit limit, long usual, int weight) {
+        return Math.max(1, fit(limit, usual, weight));
+    }
+
+    private long fit(Limit limit, long usual, int weight) {
+        return room.fit(accountId, limit, usual, weight);
+    }
+}

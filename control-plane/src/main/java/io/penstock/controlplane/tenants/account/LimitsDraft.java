@@ -1,0 +1,124 @@
+package io.penstock.controlplane.tenants.account;
+
+import io.penstock.controlplane.tenants.plan.Amounts;
+import io.penstock.controlplane.tenants.plan.Limit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** One account's limits while {@link Resizing} changes them. */
+public final class LimitsDraft {
+    private static final List<Limit> CORE = List.of(
+            Limit.CONNECTIONS,
+            Limit.LEAF_NODES,
+            Limit.SUBSCRIPTIONS,
+            Limit.PAYLOAD_BYTES,
+            Limit.IMPORTS,
+            Limit.EXPORTS);
+    private static final List<Limit> JETSTREAM =
+            List.of(Limit.MEMORY_BYTES, Limit.STORAGE_BYTES, Limit.STREAMS, Limit.CONSUMERS, Limit.MAX_ACK_PENDING);
+
+    /** One limit of the account or of one tier. Amounts count every replica, as the pool does. */
+    static final class Slot {
+        final Limit limit;
+        final String tier;
+        final boolean follows;
+        final long inUse;
+        final long before;
+        long amount;
+
+        private Slot(Limit limit, String tier, boolean follows, Amounts inUse, Amounts share) {
+            this.limit = limit;
+            this.tier = tier;
+            this.follows = follows;
+            this.inUse = inUse.get(limit);
+            this.before = share.get(limit);
+            this.amount = before;
+        }
+
+        int weight() {
+            return limit == Limit.MEMORY_BYTES || limit == Limit.STORAGE_BYTES ? AccountShare.replicas(tier) : 1;
+        }
+    }
+
+    private final AccountLimits before;
+    private final Amounts inUse;
+    private final List<Slot> slots = new ArrayList<>();
+
+    public LimitsDraft(AccountLimits before, Set<Limit> chosen, AccountUse.Use use, long imports, long exports) {
+        this.before = before;
+        this.inUse = AccountShare.inUse(use)
+                .plus(new Amounts(Map.of(
+                        Limit.CONNECTIONS,
+                        use.connections().orElse(0L),
+                        Limit.IMPORTS,
+                        imports,
+                        Limit.EXPORTS,
+                        exports)));
+        Amounts share = AccountShare.of(before);
+        CORE.forEach(limit -> slots.add(new Slot(limit, AccountShare.FLAT, !chosen.contains(limit), inUse, share)));
+        if (AccountShare.hasJetStream(before)) {
+            AccountShare.byTier(before).forEach((tier, ofTier) -> {
+                boolean flat = AccountShare.FLAT.equals(tier);
+                Amounts used =
+                        flat ? inUse : AccountShare.inUse(tier, use.tiers().getOrDefault(tier, AccountUse.Part.NONE));
+                JETSTREAM.forEach(
+                        limit -> slots.add(new Slot(limit, tier, flat && !chosen.contains(limit), used, ofTier)));
+            });
+        }
+    }
+
+    public Amounts inUse() {
+        return inUse;
+    }
+
+    public AccountLimits before() {
+        return before;
+    }
+
+    public AccountLimits after() {
+        String flat = AccountShare.FLAT;
+        Map<String, AccountLimits.JetStream> tiers = before.tiers() == null ? null : new TreeMap<>(before.tiers());
+        if (tiers != null) {
+            tiers.replaceAll(this::jetStream);
+        }
+        return new AccountLimits(
+                value(flat, Limit.CONNECTIONS, before.connections()),
+                value(flat, Limit.LEAF_NODES, before.leafNodes()),
+                value(flat, Limit.SUBSCRIPTIONS, before.subscriptions()),
+                value(flat, Limit.PAYLOAD_BYTES, before.payloadBytes()),
+                value(flat, Limit.IMPORTS, before.imports()),
+                value(flat, Limit.EXPORTS, before.exports()),
+                before.wildcardExports(),
+                before.bearerTokensAllowed(),
+                before.jetstream() == null ? null : jetStream(flat, before.jetstream()),
+                tiers);
+    }
+
+    Stream<Slot> slots(Limit limit) {
+        return slots.stream().filter(slot -> slot.limit == limit);
+    }
+
+    private AccountLimits.JetStream jetStream(String tier, AccountLimits.JetStream old) {
+        return new AccountLimits.JetStream(
+                value(tier, Limit.MEMORY_BYTES, old.memoryBytes()),
+                value(tier, Limit.STORAGE_BYTES, old.storageBytes()),
+                value(tier, Limit.STREAMS, old.streams()),
+                value(tier, Limit.CONSUMERS, old.consumers()),
+                value(tier, Limit.MAX_ACK_PENDING, old.maxAckPending()),
+                old.memoryMaxStreamBytes(),
+                old.storageMaxStreamBytes(),
+                old.maxBytesRequired());
+    }
+
+    private long value(String tier, Limit limit, long unchanged) {
+        return slots(limit)
+                .filter(slot -> slot.tier.equals(tier) && slot.amount != slot.before)
+                .mapToLong(slot -> slot.amount / slot.weight())
+                .findFirst()
+                .orElse(unchanged);
+    }
+}

@@ -1,0 +1,101 @@
+package io.penstock.controlplane.tenants.account;
+
+import io.penstock.controlplane.tenants.account.LimitsDraft.Slot;
+import io.penstock.controlplane.tenants.plan.Allowance;
+import io.penstock.controlplane.tenants.plan.Amounts;
+import io.penstock.controlplane.tenants.plan.Limit;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/** The rules by which accounts follow a change of plan. They change nothing but the drafts. */
+public final class Resizing {
+    private static final long MIB = 1L << 20;
+    private static final long GIB = 1L << 30;
+
+    private Resizing() {}
+
+    /**
+     * Raises the limits that the tenant never set. A ceiling becomes the plan's. The accounts share half of what a pool gains, and
+     * the other half stays free for new accounts.
+     *
+     * @param handedOut what all accounts take of the pool now, holds included
+     */
+    public static void grow(List<LimitsDraft> drafts, Allowance from, Allowance to, Amounts handedOut) {
+        Amounts gained = to.plan().above(from.plan());
+        Amounts free = to.allowed().above(handedOut);
+        for (Limit limit : Limit.values()) {
+            if (gained.get(limit) == 0 || gained.get(limit) == Amounts.UNLIMITED) {
+                continue;
+            }
+            List<Slot> following =
+                    slots(drafts, limit).stream().filter(slot -> slot.follows).toList();
+            for (Slot slot : following) {
+                long raised = limit.pooled()
+                        ? rounded(
+                                limit,
+                                Amounts.sum(
+                                        slot.amount,
+                                        Math.min(gained.get(limit), free.get(limit)) / 2 / following.size()))
+                        : Math.min(to.plan().get(limit), to.allowed().get(limit));
+                slot.amount = Math.max(slot.amount, raised);
+            }
+        }
+    }
+
+    /** Lowers limits until they fit into {@code allowed}. Unused room goes first, from the accounts that have most of it. */
+    public static void shrink(List<LimitsDraft> drafts, Amounts allowed) {
+        for (Limit limit : Limit.values()) {
+            List<Slot> slots = slots(drafts, limit);
+            long most = allowed.get(limit);
+            if (!limit.pooled()) {
+                // Claims with more imports or exports than their limit cannot be signed.
+                slots.forEach(slot ->
+                        slot.amount = Math.min(slot.amount, Math.max(most, Math.max(slot.inUse, least(slot)))));
+            } else if (sum(slots, slot -> slot.amount) > most) {
+                ToLongFunction<Slot> needed = slot -> Math.min(slot.amount, Math.max(slot.inUse, least(slot)));
+                if (sum(slots, needed) <= most) {
+                    divide(slots, most, needed, slot -> slot.amount);
+                } else {
+                    // Half of the pool is divided evenly, so that an idle account stays usable.
+                    ToLongFunction<Slot> even =
+                            slot -> Math.max(least(slot), Math.min(slot.amount, most / 2 / slots.size()));
+                    divide(slots, most, even, slot -> Math.max(even.applyAsLong(slot), needed.applyAsLong(slot)));
+                }
+            }
+        }
+    }
+
+    /** Gives each slot its floor and an equal part of the rest, up to its cap. */
+    private static void divide(List<Slot> slots, long pool, ToLongFunction<Slot> floor, ToLongFunction<Slot> cap) {
+        ToLongFunction<Slot> wanted = slot -> cap.applyAsLong(slot) - floor.applyAsLong(slot);
+        long rest = Math.max(0, pool - sum(slots, floor));
+        int waiting = slots.size();
+        for (Slot slot : slots.stream().sorted(Comparator.comparingLong(wanted)).toList()) {
+            long part = Math.min(wanted.applyAsLong(slot), rest / waiting--);
+            slot.amount = floor.applyAsLong(slot) + part;
+            rest -= part;
+        }
+    }
+
+    /** The broker reads 0 as unlimited for these counts, and hides the streams of an account that has no bytes. */
+    private static long least(Slot slot) {
+        return switch (slot.limit) {
+            case STREAMS, CONSUMERS, MAX_ACK_PENDING, STORAGE_BYTES -> Math.min(slot.amount, slot.weight());
+            default -> 0;
+        };
+    }
+
+    private static long rounded(Limit limit, long amount) {
+        boolean size = limit == Limit.STORAGE_BYTES || limit == Limit.MEMORY_BYTES;
+        return size ? amount - amount % (amount >= GIB ? GIB : MIB) : amount;
+    }
+
+    private static List<Slot> slots(List<LimitsDraft> drafts, Limit limit) {
+        return drafts.stream().flatMap(draft -> draft.slots(limit)).toList();
+    }
+
+    private static long sum(List<Slot> slots, ToLongFunction<Slot> amount) {
+        return slots.stream().mapToLong(amount).reduce(0, Amounts::sum);
+    }
+}

@@ -1,0 +1,125 @@
+package io.penstock.controlplane.tenants.group;
+
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** What users of a signing-key group may do. Null fields take the open default of {@link #everything}. */
+public record ScopeTemplate(
+        SubjectPermission publish,
+        SubjectPermission subscribe,
+        ResponsePermission responses,
+        Long subscriptions,
+        Long payloadBytes,
+        Long dataBytes,
+        List<String> connectionTypes,
+        List<String> sourceCidrs,
+        Boolean bearer,
+        List<Preset> presets) {
+    /** What a client may ask the system account through its own account: about itself. */
+    static final String OWN_INFO = "$SYS.REQ.USER.INFO";
+
+    private static final ResponsePermission ONE_RESPONSE = new ResponsePermission(1, "2m");
+
+    /** Subjects; an empty allow list allows everything that is not denied. */
+    public record SubjectPermission(List<String> allow, List<String> deny) {
+        SubjectPermission withDefaults() {
+            return new SubjectPermission(
+                    allow == null ? List.of() : List.copyOf(allow), deny == null ? List.of() : List.copyOf(deny));
+        }
+    }
+
+    /** Replies to what was received, however few subjects may be published to. */
+    public record ResponsePermission(long max, String ttl) {}
+
+    /** Everything in the account. */
+    public static ScopeTemplate everything() {
+        return new ScopeTemplate(null, null, null, null, null, null, null, null, null, null).withDefaults();
+    }
+
+    public ScopeTemplate withDefaults() {
+        SubjectPermission open = new SubjectPermission(null, null);
+        return new ScopeTemplate(
+                (publish == null ? open : publish).withDefaults(),
+                (subscribe == null ? open : subscribe).withDefaults(),
+                responses,
+                subscriptions == null ? -1 : subscriptions,
+                payloadBytes == null ? -1 : payloadBytes,
+                dataBytes == null ? -1 : dataBytes,
+                connectionTypes == null ? List.of() : List.copyOf(connectionTypes),
+                sourceCidrs == null ? List.of() : List.copyOf(sourceCidrs),
+                bearer != null && bearer,
+                presets == null ? List.of() : List.copyOf(presets));
+    }
+
+    /** Keeps the earlier presets if this template leaves them out, so that a client that does not know them opens nothing. */
+    public ScopeTemplate orPresetsOf(ScopeTemplate earlier) {
+        return presets == null ? with(new PermissionSet(publish, subscribe, responses), earlier.presets()) : this;
+    }
+
+    /** The same rights without presets: their subjects are added to the allow lists, which then are never empty. */
+    public ScopeTemplate compiled() {
+        return compiled(Optional.empty());
+    }
+
+    /** As {@link #compiled()}, with the subjects for clients that name the service's JetStream domain. */
+    public ScopeTemplate compiled(Optional<String> domain) {
+        ScopeTemplate own = withDefaults();
+        if (own.presets().isEmpty()) {
+            return own;
+        }
+        Set<String> publishing = new LinkedHashSet<>(own.publish().allow());
+        Set<String> subscribing = new LinkedHashSet<>(own.subscribe().allow());
+        for (Preset preset : own.presets()) {
+            publishing.addAll(PresetSubjects.publish(preset));
+            domain.ifPresent(name -> publishing.addAll(PresetSubjects.publishInDomain(preset, name)));
+            subscribing.addAll(PresetSubjects.subscribe(preset));
+        }
+        publishing.add(OWN_INFO);
+        boolean responds = own.presets().stream().anyMatch(preset -> preset.kind() == Preset.Kind.RESPOND);
+        return own.with(
+                new PermissionSet(
+                        new SubjectPermission(
+                                List.copyOf(publishing), own.publish().deny()),
+                        new SubjectPermission(
+                                List.copyOf(subscribing), own.subscribe().deny()),
+                        responses == null && responds ? ONE_RESPONSE : responses),
+                List.of());
+    }
+
+    /** Whether this template has a preset, names any subject or allows responses. */
+    public boolean hasPermissions() {
+        ScopeTemplate own = withDefaults();
+        ScopeTemplate open = everything();
+        return own.responses() != null
+                || !own.presets().isEmpty()
+                || !own.publish().equals(open.publish())
+                || !own.subscribe().equals(open.subscribe());
+    }
+
+    /**
+     * Applies an account's default permissions, which may be null. The broker reads only the template of a scoped key, so the
+     * defaults are written into each template that has no permissions of its own.
+     */
+    public ScopeTemplate orPermissions(PermissionSet defaults) {
+        if (defaults == null || hasPermissions()) {
+            return this;
+        }
+        return with(defaults, presets);
+    }
+
+    private ScopeTemplate with(PermissionSet permissions, List<Preset> newPresets) {
+        return new ScopeTemplate(
+                permissions.publish(),
+                permissions.subscribe(),
+                permissions.responses(),
+                subscriptions,
+                payloadBytes,
+                dataBytes,
+                connectionTypes,
+                sourceCidrs,
+                bearer,
+                newPresets);
+    }
+}

@@ -1,0 +1,50 @@
+package io.penstock.controlplane.tenants.plan;
+
+import io.penstock.controlplane.platform.tenancy.Permission;
+import java.util.regex.Pattern;
+
+/** What an operation does, as far as an organisation's standing is concerned. An operation that is not listed here creates. */
+enum Effect {
+    /** Reads, deletes, revokes, pays, or belongs to no organisation: always allowed. */
+    HARMLESS,
+    /** Changes what exists: refused while suspended. The pool and the broker refuse raises while restricted. */
+    CHANGES,
+    /** Refused while restricted or suspended. */
+    CREATES;
+
+    /** Taking a revocation back is no deletion. */
+    private static final Pattern CHANGING = Pattern.compile(
+            "PATCH .*|POST .*/actions/(?:rotate|pause|resume|reset|unpin|redrive|promote)|DELETE .*/revocations/\\{[^/]*}");
+
+    private static final Pattern REMOVING = Pattern.compile(
+            "(?:GET|DELETE) .*|POST .*/(?:actions/(?:close|revoke|purge|decline|discard|cancel-redrive|check|dismiss|restore-finding)"
+                    + "|revocations|onboarding/dismiss)");
+
+    /** Starting an organisation and accepting an invitation check the standing themselves. */
+    private static final Pattern OUTSIDE = Pattern.compile("\\w+ /v1/staff/.*"
+            // Securing the sign-in must work in every standing.
+            + "|POST /v1/me/(?:second-factor|actions)/.*|PUT .*/(?:sso|sign-in-policy)"
+            + "|POST (?:/auth/logout|/v1/orgs|/v1/invitations/(?:accept|preview))");
+
+    /**
+     * @param route method and path template, such as {@code POST /v1/orgs/{org}/projects}
+     * @param permission what the operation needs, or null
+     */
+    static Effect of(String route, Permission permission) {
+        if (permission == Permission.BILLING_WRITE || OUTSIDE.matcher(route).matches()) {
+            return HARMLESS;
+        }
+        if (CHANGING.matcher(route).matches()) {
+            return CHANGES;
+        }
+        return REMOVING.matcher(route).matches() ? HARMLESS : CREATES;
+    }
+
+    boolean refusedBy(Standing standing) {
+        return switch (this) {
+            case HARMLESS -> false;
+            case CHANGES -> standing.suspended();
+            case CREATES -> standing.refusesGrowth();
+        };
+    }
+}

@@ -1,0 +1,123 @@
+package io.penstock.controlplane.tenants.plan;
+
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.platform.web.RequestInfo;
+import io.penstock.controlplane.platform.web.Requires;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+
+/** An organisation's limits with their arithmetic, from the control plane's own copy. */
+@Path("/v1")
+@Produces("application/json")
+@RunOnVirtualThread
+public class LimitsResource {
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final Pool pool;
+    private final PooledAccounts accounts;
+
+    LimitsResource(RequestInfo request, Tenancy tenancy, Pool pool, PooledAccounts accounts) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.pool = pool;
+        this.accounts = accounts;
+    }
+
+    /** {@code plan} is null without billing; {@code enforcing} is true until the broker has a changed restriction. */
+    public record Limits(
+            Entitlement.PlanRef plan,
+            Standing standing,
+            List<Entitlement.ProjectRestriction> projectRestrictions,
+            boolean enforcing,
+            List<Line> limits,
+            List<PlanRateLimit> rateLimits,
+            List<Entitlement.Throttle> throttles) {}
+
+    /** The most that each account may do in a second on each node; -1 is unlimited. */
+    public record PlanRateLimit(String name, long allowed, long planAllowed, Instant overrideExpiresAt) {}
+
+    /** One limit; -1 is unlimited. Of a ceiling, {@code used} is the largest value among the accounts. */
+    public record Line(
+            String name,
+            String scope,
+            long allowed,
+            long planAllowed,
+            Instant overrideExpiresAt,
+            long used,
+            long remaining,
+            List<LimitPart> parts) {}
+
+    /** One account's share. */
+    public record LimitPart(String id, String name, long amount) {}
+
+    @GET
+    @Requires(value = Permission.ORGANIZATION_READ, somewhere = true)
+    @Path("/orgs/{org}/limits")
+    public Limits get(@PathParam("org") String org) {
+        return tenancy.onOrganization(request.principal(), org, this::limits);
+    }
+
+    private Limits limits(Scope scope) {
+        Entitlement entitlement = pool.entitlement(scope.orgId());
+        PoolUse use = pool.use(scope);
+        Amounts allowed = entitlement.allowed();
+        Amounts used = use.total();
+        List<PooledAccounts.Entry> visible = use.accounts().stream()
+                .filter(account -> scope.rights().allows(Permission.ACCOUNTS_READ, account.projectId()))
+                .toList();
+        List<Line> lines = Arrays.stream(Limit.values())
+                .map(limit -> new Line(
+                        limit.code(),
+                        limit.pooled() ? "organization" : "account",
+                        Amounts.toWire(allowed.get(limit)),
+                        entitlement.planLimits().get(limit.code()),
+                        entitlement.overrideExpiresAt().get(limit.code()),
+                        Amounts.toWire(used.get(limit)),
+                        Amounts.toWire(Amounts.left(allowed.get(limit), used.get(limit))),
+                        parts(limit, visible)))
+                .toList();
+        List<Entitlement.ProjectRestriction> projects = entitlement.projectRestrictions().stream()
+                .filter(one -> scope.rights().allows(Permission.ORGANIZATION_READ, one.projectId()))
+                .toList();
+        List<Entitlement.Throttle> throttles = entitlement.throttles().stream()
+                .filter(one ->
+                        one.projectId() == null || scope.rights().allows(Permission.ORGANIZATION_READ, one.projectId()))
+                .toList();
+        return new Limits(
+                pool.exists() ? entitlement.plan() : null,
+                entitlement.standing(),
+                projects,
+                accounts.enforcing(scope),
+                lines,
+                rates(entitlement),
+                throttles);
+    }
+
+    private static List<PlanRateLimit> rates(Entitlement entitlement) {
+        return Arrays.stream(Rate.values())
+                .map(rate -> new PlanRateLimit(
+                        rate.code(),
+                        rate.of(entitlement.allowedRates()),
+                        rate.of(Entitlement.rates(entitlement.planLimits())),
+                        entitlement.overrideExpiresAt().get(rate.code())))
+                .toList();
+    }
+
+    private static List<LimitPart> parts(Limit limit, List<PooledAccounts.Entry> accounts) {
+        return accounts.stream()
+                .filter(account -> account.share().get(limit) > 0)
+                .map(account -> new LimitPart(
+                        account.id(),
+                        account.deleted() ? account.name() + " (deleted)" : account.name(),
+                        Amounts.toWire(account.share().get(limit))))
+                .toList();
+    }
+}

@@ -1,0 +1,6 @@
+package io.penstock.controlplane.tenants.plan;
+
+import io.penstock.controlplane.platform.tenancy.Scope;
+
+/** Fired under the pool's lock, in the transaction that stores an entitlement whose plan has other limits. */
+public record PlanChanged(Scope scope, Entitlement from, Entitlement to) {}

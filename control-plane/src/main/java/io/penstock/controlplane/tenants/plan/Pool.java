@@ -1,0 +1,101 @@
+package io.penstock.controlplane.tenants.plan;
+
+import io.penstock.controlplane.clients.billing.Billing;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.tenants.org.Closing;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.persistence.EntityManager;
+import java.time.Clock;
+
+/** An organisation's pool. Whatever adds to it or raises a share asks here, in the transaction of the change. */
+@ApplicationScoped
+public class Pool {
+    private final Entitlements entitlements;
+    private final PooledAccounts accounts;
+    private final Billing billing;
+    private final Closing closing;
+    private final EntityManager database;
+    private final Clock clock;
+
+    Pool(
+            Entitlements entitlements,
+            PooledAccounts accounts,
+            Billing billing,
+            Closing closing,
+            EntityManager database,
+            Clock clock) {
+        this.entitlements = entitlements;
+        this.accounts = accounts;
+        this.billing = billing;
+        this.closing = closing;
+        this.database = database;
+        this.clock = clock;
+    }
+
+    /** False in an installation without billing, where nothing is limited. */
+    public boolean exists() {
+        return billing.configured();
+    }
+
+    /** Waits for other changes of the pool and of the entitlement. Take it before reading or locking the rows to change. */
+    public void lock(String orgId) {
+        entitlements.lock(orgId);
+    }
+
+    /** Takes the lock, so the answer stays true until the transaction ends. */
+    public Room room(Scope scope) {
+        lock(scope.orgId());
+        Entitlement entitlement = entitlement(scope.orgId());
+        return new Room(entitlement, entitlement.limitsNothing() ? PoolUse.NONE : use(scope));
+    }
+
+    /** Takes no lock. */
+    public boolean limitsNothing(String orgId) {
+        return entitlement(orgId).limitsNothing();
+    }
+
+    /** Refuses a change in a closed organisation. Under the lock, the answer stays true until the transaction ends. */
+    public void requireOpen(String orgId) {
+        if (closing.isClosed(orgId)) {
+            throw ProblemException.of(
+                            ErrorCode.STATE_CONFLICT,
+                            "The organisation is closed. Its invoices can still be read and paid. Start a new one for anything else.")
+                    .param("state", "closed");
+        }
+    }
+
+    public Standing standing(String orgId) {
+        return entitlements.of(orgId).standing();
+    }
+
+    /** Without billing the limits are gone, but a restriction stays: only billing lifts one. */
+    Entitlement entitlement(String orgId) {
+        Entitlement copy = entitlements.of(orgId);
+        Entitlement.InitialPlan unlimited = Entitlement.InitialPlan.UNLIMITED;
+        return exists()
+                ? copy
+                : new Entitlement(
+                        orgId,
+                        copy.generation(),
+                        unlimited.plan(),
+                        unlimited.limits(),
+                        null,
+                        null,
+                        copy.standing(),
+                        copy.projectRestrictions(),
+                        copy.throttles());
+    }
+
+    PoolUse use(Scope scope) {
+        Object[] counts = (Object[]) database.createNativeQuery(
+                        "select (select count(*) from project where org_id = ?1 and deleted_at is null),"
+                                + " (select count(*) from membership where org_id = ?1) + (select count(*) from invitation"
+                                + " where org_id = ?1 and state = 'pending' and expires_at > ?2)")
+                .setParameter(1, scope.orgId())
+                .setParameter(2, clock.instant())
+                .getSingleResult();
+        return new PoolUse(accounts.of(scope), ((Number) counts[0]).longValue(), ((Number) counts[1]).longValue());
+    }
+}

@@ -1,0 +1,81 @@
+package io.penstock.controlplane.tenants.plan;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.controlplane.platform.problem.ProblemException;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+
+/** Whether an organisation is restricted, and why. All but the first two fields may be null. */
+public record Standing(
+        State state,
+        Restriction restriction,
+        String reason,
+        String message,
+        Instant since,
+        State nextState,
+        Instant nextStateAt) {
+    static final Standing ACTIVE = new Standing(State.ACTIVE, Restriction.NONE, null, null, null, null, null);
+
+    private static final Set<String> STAFF_REASONS = Set.of("abuse", "legal", "other");
+
+    /** The steps from paid up to suspended. */
+    public enum State {
+        /** Nothing is overdue. */
+        ACTIVE,
+        /** In the trial of a paid plan. */
+        TRIALING,
+        /** An invoice is overdue; everything still works. */
+        PAST_DUE,
+        /** Nothing can be created or raised. */
+        RESTRICTED,
+        /** Only reading, deleting, revoking and billing work. */
+        SUSPENDED,
+        /** As suspended, and nothing more is charged. */
+        PENDING_DELETION;
+
+        @JsonValue
+        public String code() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    public Standing {
+        Objects.requireNonNull(state, "state");
+        Objects.requireNonNull(restriction, "restriction");
+    }
+
+    public boolean suspended() {
+        return state == State.SUSPENDED || state == State.PENDING_DELETION;
+    }
+
+    public boolean refusesGrowth() {
+        return state == State.RESTRICTED || suspended();
+    }
+
+    public boolean byStaff() {
+        return suspended() && reason != null && STAFF_REASONS.contains(reason);
+    }
+
+    /** The answer to a call that this standing does not allow. */
+    ProblemException refusal() {
+        ProblemException problem;
+        if (byStaff()) {
+            problem = ProblemException.of(
+                    ErrorCode.ACCOUNT_SUSPENDED,
+                    "The organisation was suspended by the service's staff (reason: " + reason
+                            + "). Its data is kept, and reading, deleting, revoking and billing still work. Contact support.");
+        } else {
+            problem = ProblemException.of(
+                    ErrorCode.PAYMENT_REQUIRED,
+                    (suspended()
+                                    ? "The organisation is suspended because an invoice is overdue. Its data is kept, and reading,"
+                                            + " deleting, revoking and billing still work."
+                                    : "Nothing can be created or raised because an invoice is overdue.")
+                            + " Pay the invoice under Billing, and the service resumes by itself.");
+        }
+        return problem.param("state", state.code()).param("reason", byStaff() ? reason : "payment_overdue");
+    }
+}

@@ -1,0 +1,92 @@
+package io.penstock.controlplane.activity.sample;
+
+import static io.penstock.controlplane.activity.sample.Infos.START;
+import static io.penstock.controlplane.activity.sample.Infos.consumer;
+import static io.penstock.controlplane.activity.sample.Infos.stream;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HealthTest {
+    private static final String PEER = "{'name':'b','current':true}";
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', nullValues = "-", textBlock = """
+            {}                                                   | {}                                        | 0   | steady | -
+            {'num_pending':9}                                    | {}                                        | 299 | steady | -
+            {'num_pending':9}                                    | {}                                        | 300 | watch  | behind
+            {'num_redelivered':2}                                | {}                                        | 1   | watch  | redelivering
+            {'num_pending':50006}                                | {'stall_reason':'nobody_pulling'}         | 299 | watch  | nobody_pulling
+            {'num_pending':50006}                                | {'stall_reason':'nobody_pulling'}         | 300 | fault  | nobody_pulling
+            {'ack_floor':{'last_active':'2026-11-30T23:59:00Z'}} | {'stall_reason':'ack_window_full'}        | 900 | watch  | ack_window_full
+            {'ack_floor':{'last_active':'2026-11-30T23:50:00Z'}} | {'stall_reason':'ack_window_full'}        | 900 | fault  | ack_window_full
+            {}                                                   | {'stall_reason':'filter_matches_nothing'} | 0   | watch  | filter_matches_nothing
+            {}                                                   | {'stall_reason':'dead_letter_refused'}    | 0   | fault  | dead_letter_refused
+            {'num_pending':9}                                    | {'stall_reason':'paused'}                 | 900 | held   | paused
+            {}                                                   | {'stall_reason':'something_new'}          | 0   | watch  | something_new
+            {'paused':true}                                      | -                                         | 0   | held   | paused
+            {'num_ack_pending':5,'config':{'max_ack_pending':5}} | -                                         | 0   | watch  | ack_window_full
+            {'num_pending':9}                                    | -                                         | 0   | watch  | nobody_pulling
+            {'config':{'inactive_threshold':300000000000}}       | {'stall_reason':'nobody_pulling'}         | 120 | steady | -
+            {'num_pending':9,'num_waiting':1}                    | -                                         | 0   | steady | -
+            """)
+    void judgesAConsumer(String info, String status, long lag, String state, String reason) {
+        Health health = ConsumerHealth.of(consumer("c", info, status, lag), START);
+        assertThat(health.state().code()).isEqualTo(state);
+        assertThat(health.reason()).isEqualTo(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', nullValues = "-", textBlock = """
+            {}                                                                                           | steady | -
+            {'config':{'sealed':true}}                                                                   | held   | sealed
+            {'superseded_by':{'stream':'T'}}                                                             | held   | superseded
+            {'conflicts':[{'kind':'name'}]}                                                              | fault  | conflict
+            {'config':{'discard':'old','max_msgs':10},'state':{'messages':10}}                           | steady | -
+            {'config':{'discard':'new','max_msgs':100},'state':{'messages':79}}                          | steady | -
+            {'config':{'discard':'new','max_bytes':100},'state':{'bytes':80}}                            | watch  | nearly_full
+            {'config':{'discard':'new','max_msgs':10},'state':{'messages':10}}                           | fault  | full
+            {'config':{'num_replicas':1},'cluster':{'leader':'a'}}                                       | steady | -
+            {'config':{'num_replicas':3},'cluster':{'leader':'a','replicas':[PEER,PEER]}}                | steady | -
+            {'config':{'num_replicas':3},'cluster':{'leader':'a','replicas':[PEER,{'lag':9}]}}           | watch  | no_spare_replica
+            {'config':{'num_replicas':3},'cluster':{'leader':'a','replicas':[{'offline':true}]}}         | fault  | no_quorum
+            {'config':{'num_replicas':3},'cluster':{'replicas':[PEER,PEER]}}                             | fault  | no_quorum
+            {'config':{'num_replicas':3},'cluster':{'leader':'a','desired':{'origin':{'replicas':1}}}}   | steady | -
+            """)
+    void judgesAStream(String info, String state, String reason) {
+        Health health = summary(stream("S", info.replace("PEER", PEER))).health();
+        assertThat(health.state().code()).isEqualTo(state);
+        assertThat(health.reason()).isEqualTo(reason);
+    }
+
+    @Test
+    void aStreamIsAsBadAsItsWorstConsumer() {
+        ConsumerSample stuck = consumer("stuck", "{'num_pending':7}", "{'stall_reason':'nobody_pulling'}", 600);
+        ConsumerSample paused = consumer("paused", "{}", "{'stall_reason':'paused'}", 0);
+
+        StreamSummary troubled = summary(stream("S", "{}", stuck, paused));
+
+        assertThat(troubled.health()).isEqualTo(new Health(Health.State.FAULT, "consumers", "A consumer needs a look"));
+        assertThat(troubled.problems()).isEmpty();
+        assertThat(troubled.lagMessages()).isEqualTo("7");
+        assertThat(troubled.lagSeconds()).isEqualTo(600);
+        assertThat(summary(stream("S", "{}", paused)).health()).isEqualTo(Health.STEADY);
+    }
+
+    @Test
+    void aStalledMirrorIsAFault() {
+        StreamSample mirror = new StreamSample(
+                Infos.streamInfo("S", "{}"), Infos.json("{'mirror':{'state':'stalled'}}"), List.of(), true);
+        assertThat(summary(mirror).health().message()).isEqualTo("Mirror is stalled");
+    }
+
+    private static StreamSummary summary(StreamSample stream) {
+        return Snapshots.between(Infos.sample(START, List.of(), stream), Optional.empty())
+                .streams()
+                .getFirst();
+    }
+}

@@ -1,0 +1,111 @@
+package io.penstock.controlplane.monitoring.alert;
+
+import static io.penstock.controlplane.testing.SampleOf.account;
+import static io.penstock.controlplane.testing.SampleOf.consumer;
+import static io.penstock.controlplane.testing.SampleOf.stream;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.activity.sample.Sample;
+import io.penstock.controlplane.monitoring.advisor.FindingKind;
+import io.penstock.controlplane.monitoring.advisor.SampleIndex;
+import io.penstock.controlplane.monitoring.advisor.Target;
+import io.penstock.controlplane.testing.SampleOf;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** What a threshold says of a sample. */
+class ConditionTest {
+    private static final Condition.State RECOVERED = new Condition.State.Ended(AlertEntity.Resolution.RECOVERED);
+    private static final Target STREAM = Target.ofStream("S");
+    private static final Target CONSUMER = Target.ofConsumer("S", "C");
+
+    @Test
+    void aShareHoldsAboveItsEdgeAndNeverWithoutALimit() {
+        Condition full = new Condition(List.of(), Metric.STREAM_BYTES, null, null, false, null, 80, "0s");
+        assertThat(state(full, STREAM, account(0, stream("state:{bytes:800000}", ""))))
+                .isEqualTo(RECOVERED);
+        assertThat(state(full, STREAM, account(0, stream("state:{bytes:900000}", "")))
+                        .toString())
+                .contains("The size is above 80 % of the limit", "The size of stream S is 900 KB, 90 % of the limit.");
+        assertThat(state(full, STREAM, account(0, stream("config:{max_bytes:-1}", ""))))
+                .isEqualTo(RECOVERED);
+    }
+
+    @Test
+    void theFullestTierDecides() {
+        JsonNode usage = SampleOf.json(
+                "storage:100,limits:{max_storage:0},tiers:{R1:{storage:10,limits:{max_storage:1000}},R3:{storage:90,limits:{max_storage:100}}}");
+        Sample sample = new Sample("acct", SampleOf.START, List.of(), true, 0, usage, Optional.empty());
+        assertThat(state(
+                        new Condition(List.of(), Metric.STORAGE_BYTES, null, null, false, null, 80, "0s"),
+                        Target.account(),
+                        sample))
+                .isInstanceOf(Condition.State.Holds.class);
+    }
+
+    @Test
+    void missingDataIsNeitherARecoveryNorAZero() {
+        Condition.State unknown = new Condition.State.Unknown();
+        assertThat(state(above(Metric.CONSUMER_LAG), CONSUMER, SampleOf.unlisted(0)))
+                .isEqualTo(unknown);
+        assertThat(state(above(Metric.CONSUMER_LAG_SECONDS), CONSUMER, account(0, stream("", "", consumer("", "")))))
+                .isEqualTo(unknown);
+        assertThat(state(
+                        new Condition(List.of(), Metric.CONNECTIONS, null, null, true, 1L, null, "0s"),
+                        Target.account(),
+                        account(0)))
+                .isEqualTo(unknown);
+        assertThat(state(above(Metric.CONSUMER_LAG), CONSUMER, account(0, stream("", ""))))
+                .isEqualTo(new Condition.State.Ended(AlertEntity.Resolution.DELETED));
+    }
+
+    @Test
+    void coversDurableConsumersUnlessItNamesOne() {
+        Sample sample =
+                account(0, stream("", "", consumer("", ""), consumer("name:'E',config:{durable_name:null}", "")));
+        assertThat(above(Metric.CONSUMER_LAG).candidates(seen(sample)).map(Condition.Subject::target))
+                .containsExactly(CONSUMER);
+        assertThat(state(
+                        new Condition(List.of(), Metric.CONSUMER_LAG, "S", "E", false, 0L, null, "0s"),
+                        CONSUMER,
+                        sample))
+                .isEqualTo(new Condition.State.Ended(AlertEntity.Resolution.RULE_CHANGED));
+    }
+
+    @Test
+    void warnsOfARuleThatCannotFireButNotOnMissingData() {
+        Sample sample = account(0, stream("", "", consumer("", "")));
+        Condition lag = new Condition(List.of(), Metric.CONSUMER_LAG, "S", "c", false, 1L, null, "0s");
+        assertThat(warning(lag, sample)).endsWith("there is no consumer c. Did you mean C?");
+        assertThat(warning(lag, SampleOf.unlisted(0))).isEmpty();
+        assertThat(warning(
+                        new Condition(List.of(), Metric.STREAM_BYTES, null, null, false, 999_999L, null, "0s"), sample))
+                .isEmpty();
+        assertThat(warning(
+                        new Condition(List.of(), Metric.STREAM_BYTES, null, null, false, 1_000_000L, null, "0s"),
+                        sample))
+                .endsWith("the limit of 1 MB.");
+        assertThat(warning(
+                        new Condition(List.of(FindingKind.CREDENTIAL_UNUSED), null, "S", null, false, null, null, "0s"),
+                        sample))
+                .endsWith("is about a stream.");
+    }
+
+    private static String warning(Condition condition, Sample sample) {
+        return RuleWarnings.of(condition, new SampleIndex(sample)).orElse("");
+    }
+
+    private static Condition above(Metric metric) {
+        return new Condition(List.of(), metric, null, null, false, 10L, null, "0s");
+    }
+
+    private static Condition.Seen seen(Sample sample) {
+        return Condition.Seen.of(new SampleIndex(sample), List.of(), 100);
+    }
+
+    private static Condition.State state(Condition condition, Target target, Sample sample) {
+        return condition.state(new Condition.Subject(condition.metric().code(), target), seen(sample));
+    }
+}

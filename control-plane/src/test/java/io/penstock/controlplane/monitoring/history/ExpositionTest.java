@@ -1,0 +1,59 @@
+package io.penstock.controlplane.monitoring.history;
+
+import static io.penstock.controlplane.activity.sample.Infos.START;
+import static io.penstock.controlplane.activity.sample.Infos.consumer;
+import static io.penstock.controlplane.activity.sample.Infos.stream;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.controlplane.activity.sample.Infos;
+import io.penstock.controlplane.activity.sample.Sample;
+import io.penstock.controlplane.activity.sample.Snapshots;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class ExpositionTest {
+    private static final String LABELS = "account=\"prod\",account_id=\"acct\"";
+
+    private final Sample sample = Infos.sample(
+            START,
+            List.of(Infos.node("a", START, 3, 0)),
+            stream("S", "{'state':{'messages':5}}", consumer("a\"},x=\"ä", "{'num_pending':4}", "{}", 90)),
+            stream("T", "{}"));
+
+    @Test
+    void labelValuesStayText() {
+        assertThat(text(new Exposition(1, true, true), 0))
+                .contains(
+                        "penstock_account_connections{" + LABELS + "} 3.0\n",
+                        "penstock_stream_messages{" + LABELS + ",stream=\"S\"} 5.0\n",
+                        "penstock_consumer_lag_seconds{" + LABELS + ",consumer=\"a\\\"},x=\\\"ä\",stream=\"S\"} 90.0\n")
+                .endsWith("# EOF\n");
+    }
+
+    @Test
+    void leavesOutWhatTheCallerMayNotSee() {
+        assertThat(text(new Exposition(1, false, false), 0)).doesNotContain("stream", "consumer");
+    }
+
+    @Test
+    void saysHowManyStreamsTheBoundLeftOut() {
+        assertThat(text(new Exposition(Exposition.MOST_ROWS, true, true), 0))
+                .contains("penstock_account_omitted_streams{" + LABELS + "} 1.0\n")
+                .doesNotContain("stream=\"T\"");
+    }
+
+    @Test
+    void anOverdueSampleGivesNoFigures() {
+        assertThat(text(new Exposition(1, true, true), 61).lines().filter(line -> !line.startsWith("#")))
+                .containsExactly("penstock_account_sampled{" + LABELS + "} 0.0");
+    }
+
+    private String text(Exposition exposition, int secondsLater) {
+        StoredSample stored =
+                new StoredSample(Snapshots.between(sample, Optional.empty()), START, START.plusSeconds(60));
+        exposition.add("acct", "prod", Optional.of(stored), START.plusSeconds(secondsLater));
+        return new String(exposition.text(), UTF_8);
+    }
+}

@@ -1,0 +1,68 @@
+package io.penstock.controlplane.recovery.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class FailoverTest {
+    private static JsonNode json(String text) throws JsonProcessingException {
+        return new ObjectMapper().readTree(text.replace('\'', '"'));
+    }
+
+    private static JsonNode at(long lastSeq) throws JsonProcessingException {
+        return json("{'state':{'last_seq':" + lastSeq
+                + "},'cluster':{'name':'east'},'mirror':{'lag':3,'active':2000000000}}");
+    }
+
+    @Test
+    void aMirrorGetsTheLimitsOfItsOriginButNotItsSubjects() throws JsonProcessingException {
+        JsonNode origin = json("""
+                {'config':{'name':'ORDERS','subjects':['o.>'],'max_bytes':9,'num_replicas':3,'discard':'new',
+                 'metadata':{'a':'b'},'placement':{'tags':['az:a']}},'cluster':{'name':'east'}}""");
+
+        assertThat(MirrorForm.of(origin, "west", null)).isEqualTo(json("""
+                {'name':'ORDERS_WEST','max_bytes':9,'num_replicas':3,'discard':'new','mirror':{'name':'ORDERS'},
+                 'placement':{'cluster':'west'}}"""));
+        assertThatThrownBy(() -> MirrorForm.of(origin, "east", null)).hasMessageContaining("choose another region");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'name':'KV_a'",
+                "'name':'A','allow_msg_counter':true",
+                "'name':'A','mirror':{'name':'B'}",
+                "'name':'A','retention':'workqueue'",
+                "'name':'A','retention':'interest'"
+            })
+    void whatAMirrorCannotStandInForIsRefused(String config) throws JsonProcessingException {
+        JsonNode origin = json("{'config':{" + config + "}}");
+
+        assertThatThrownBy(() -> MirrorForm.of(origin, "west", null)).hasMessageContaining("mirror");
+    }
+
+    @Test
+    void theLagBehindAReachableOriginIsCountedFromBothEnds() throws JsonProcessingException {
+        assertThat(Origin.reachable("O", at(10), at(10)).warning()).isNull();
+        Origin behind = Origin.reachable("O", at(10), at(17));
+
+        assertThat(behind.lag()).isEqualTo("7");
+        assertThat(behind.afterPromotion(at(17), at(17)).warning()).isNull();
+        assertThat(behind.afterPromotion(at(16), at(17)).warning()).startsWith("O keeps 1 message after sequence 16");
+    }
+
+    @Test
+    void anUnreachableOriginMayHoldMoreThanTheMirrorKnows() throws JsonProcessingException {
+        Origin origin = Origin.unreachable("O", at(10));
+
+        assertThat(origin.lag()).isEqualTo("3");
+        assertThat(origin.lastContact()).isEqualTo("2s");
+        assertThat(origin.warning()).contains("may hold acknowledged messages after sequence 10", "3 messages behind");
+    }
+}

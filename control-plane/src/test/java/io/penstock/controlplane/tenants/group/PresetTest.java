@@ -1,0 +1,122 @@
+package io.penstock.controlplane.tenants.group;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.controlplane.platform.problem.ProblemException.InvalidParameter;
+import io.penstock.controlplane.platform.web.SubjectPatterns;
+import io.penstock.controlplane.tenants.group.Preset.Kind;
+import io.penstock.controlplane.tenants.group.ScopeTemplate.SubjectPermission;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class PresetTest {
+    private static final Preset LISTEN = new Preset(Kind.SUBSCRIBE, List.of("prices.>"), null, null, null);
+
+    @Test
+    void aPresetClosesTheSideThatItDoesNotNeed() {
+        ScopeTemplate listener = template(LISTEN).compiled();
+        assertThat(listener.publish().allow()).containsExactly("$SYS.REQ.USER.INFO");
+        assertThat(listener.subscribe().allow()).containsExactly("prices.>");
+        ScopeTemplate writer = template(new Preset(Kind.PUBLISH, List.of("orders.>"), null, null, null))
+                .compiled();
+        assertThat(writer.subscribe().allow()).containsExactly("_INBOX.>");
+    }
+
+    @Test
+    void aConsumerMayBeAcknowledgedInBothFormsAndNoOtherMay() {
+        ScopeTemplate worker = template(new Preset(Kind.CONSUME, null, "ORDERS", "billing", null));
+        assertThat(List.of("$JS.ACK.ORDERS.billing.1.2.3.4.5", "$JS.ACK.hub.HASH.ORDERS.billing.1.2.3.4.5"))
+                .allMatch(subject -> mayPublish(worker, subject));
+        assertThat(List.of(
+                        "$JS.ACK.ORDERS.audit.1.2.3.4.5",
+                        "$JS.API.CONSUMER.MSG.NEXT.ORDERS.audit",
+                        "$JS.API.CONSUMER.DELETE.ORDERS.billing",
+                        "$JS.API.STREAM.PURGE.ORDERS"))
+                .noneMatch(subject -> mayPublish(worker, subject));
+    }
+
+    @Test
+    void aServiceCanBeDiscoveredAndAConsumerFindsItsStream() {
+        ScopeTemplate service = template(new Preset(Kind.RESPOND, List.of("svc.>"), null, null, null));
+        assertThat(service.compiled().subscribe().allow()).containsExactly("svc.>", "$SRV.>");
+        assertThat(mayPublish(template(new Preset(Kind.CONSUME, null, "S", "w", null)), "$JS.API.STREAM.NAMES"))
+                .isTrue();
+    }
+
+    @Test
+    void aClientMayNameTheServicesDomainAndNoOther() {
+        ScopeTemplate writer = template(new Preset(Kind.WRITE_KV, null, null, null, "b"));
+        assertThat(List.of("$JS.hub.API.STREAM.INFO.KV_b", "$JS.hub.API.$KV.b.key"))
+                .allMatch(subject -> mayPublish(writer, subject));
+        assertThat(List.of("$JS.edge.API.$KV.b.key", "$JS.hub.API.$KV.c.key", "$JS.hub.API.STREAM.DELETE.KV_b"))
+                .noneMatch(subject -> mayPublish(writer, subject));
+    }
+
+    @Test
+    void aStreamNamedLikeTheDomainOpensNoOtherStreamsAcks() {
+        ScopeTemplate worker = template(new Preset(Kind.CONSUME, null, "hub", null, null));
+        assertThat(mayPublish(worker, "$JS.ACK.hub.HASH.ORDERS.billing.1.2.3.4.5"))
+                .isFalse();
+    }
+
+    @Test
+    void presetsCountAsPermissionsAndSurviveAPatchThatOmitsThem() {
+        PermissionSet defaults = new PermissionSet(new SubjectPermission(List.of(">"), null), null, null);
+        assertThat(mayPublish(template(LISTEN).orPermissions(defaults), "prices.new"))
+                .isFalse();
+        assertThat(defaults.asTemplate().orPresetsOf(template(LISTEN)).presets())
+                .containsExactly(LISTEN);
+        assertThat(template().orPresetsOf(template(LISTEN)).presets()).isEmpty();
+    }
+
+    @Test
+    void namesThatWouldWidenASubjectAndFieldsOfOtherKindsAreRefused() {
+        List<Preset> presets = Arrays.asList(
+                new Preset(Kind.CONSUME, null, "*", "{{name()}}", null),
+                new Preset(Kind.READ_KV, null, "S", null, "a.>"),
+                new Preset(Kind.SUBSCRIBE, List.of(), null, null, null),
+                new Preset(Kind.PUBLISH, List.of("a b"), null, null, null),
+                null);
+        assertThat(PresetCheck.faults("p", presets))
+                .extracting(InvalidParameter::field)
+                .containsExactly(
+                        "p[0].stream",
+                        "p[0].consumer",
+                        "p[1].stream",
+                        "p[1].bucket",
+                        "p[2].subjects",
+                        "p[3].subjects",
+                        "p[4].kind");
+    }
+
+    @Test
+    void presetsAndTheirSubjectsAreBounded() {
+        assertThat(PresetCheck.faults("p", Collections.nCopies(32, LISTEN))).isEmpty();
+        assertThat(PresetCheck.faults("p", Collections.nCopies(33, LISTEN))).hasSize(1);
+        assertThatCode(() -> new TemplateCheck().validate(listeningTo(1000))).doesNotThrowAnyException();
+        assertThatThrownBy(() -> new TemplateCheck().validate(listeningTo(1001)))
+                .isInstanceOf(ProblemException.class);
+    }
+
+    private static ScopeTemplate listeningTo(int count) {
+        List<String> subjects =
+                IntStream.range(0, count).mapToObj(i -> "s." + i).toList();
+        return template(new Preset(Kind.SUBSCRIBE, subjects, null, null, null));
+    }
+
+    private static boolean mayPublish(ScopeTemplate template, String subject) {
+        return template.compiled(Optional.of("hub")).publish().allow().stream()
+                .anyMatch(allowed -> SubjectPatterns.isWithin(subject, allowed));
+    }
+
+    private static ScopeTemplate template(Preset... presets) {
+        return new ScopeTemplate(null, null, null, null, null, null, null, null, null, List.of(presets));
+    }
+}
