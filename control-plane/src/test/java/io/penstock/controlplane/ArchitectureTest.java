@@ -20,7 +20,18 @@ class ArchitectureTest {
             .importPackages(ROOT);
 
     /** The areas, lowest first. Each may use those before it. */
-    private static final List<String> LAYERS = List.of("platform", "clients", "tenants", "streams", "provisioning", "activity", "delivery", "recovery", "commerce", "monitoring", "people");
+    private static final List<String> LAYERS = List.of(
+            "platform",
+            "clients",
+            "tenants",
+            "streams",
+            "provisioning",
+            "activity",
+            "delivery",
+            "recovery",
+            "commerce",
+            "monitoring",
+            "people");
 
     @Test
     void noPackageUsesAHigherLayer() {
@@ -37,7 +48,9 @@ class ArchitectureTest {
 
     @Test
     void everyPackageBelongsToALayer() {
-        assertThat(CLASSES.stream().map(type -> type.getPackageName().replaceFirst("\\w+$", ".")).distinct())
+        assertThat(CLASSES.stream()
+                        .map(type -> type.getPackageName().replaceFirst("\\w+$", "."))
+                        .distinct())
                 .containsExactlyInAnyOrder(packages(0, LAYERS.size()));
     }
 

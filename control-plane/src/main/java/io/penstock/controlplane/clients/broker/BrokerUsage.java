@@ -3,7 +3,6 @@ package io.penstock.controlplane.clients.broker;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.platform.web.Names;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.util.List;
 import java.util.Optional;
 import org.jboss.logging.Logger;
@@ -13,11 +12,13 @@ import org.jboss.logging.Logger;
 public class BrokerUsage {
     private static final Logger LOG = Logger.getLogger(BrokerUsage.class);
 
-    @Inject
-    JetStream jetStream;
+    private final JetStream jetStream;
+    private final Broker broker;
 
-    @Inject
-    Broker broker;
+    BrokerUsage(JetStream jetStream, Broker broker) {
+        this.jetStream = jetStream;
+        this.broker = broker;
+    }
 
     /** Numbers of one account; `connections` is null where the broker does not tell. */
     public record AccountUsage(

@@ -19,7 +19,6 @@ import io.penstock.support.tls.OutgoingTls;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -63,23 +62,12 @@ public class NatsBroker implements Broker {
     private static final int NOBODY_ATTEMPTS = 10;
     private static final Duration NOBODY_GAP = Duration.ofMillis(200);
 
-    @Inject
-    AccountService accountService;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
-
-    @Inject
-    BrokerAddresses addresses;
-
-    @Inject
-    OutgoingTls tls;
-
-    @Inject
-    FirstSync firstSync;
+    private final AccountService accountService;
+    private final Ids ids;
+    private final Clock clock;
+    private final BrokerAddresses addresses;
+    private final OutgoingTls tls;
+    private final FirstSync firstSync;
 
     /**
      * The broker hides requests with a reply subject of this prefix, and their answers, from the tenant's clients. It refuses the
@@ -90,13 +78,29 @@ public class NatsBroker implements Broker {
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("nats-", 0).factory());
     private final ScheduledExecutorService timers = timers();
-    private final ConnectionPool pool = new ConnectionPool(
-            this::credential,
-            (account, credential) -> connect(account, credential, new Options.Builder()),
-            threads,
-            () -> clock.instant());
+    private final ConnectionPool pool;
     private final ObjectMapper json = new ObjectMapper();
     private volatile String version;
+
+    NatsBroker(
+            AccountService accountService,
+            Ids ids,
+            Clock clock,
+            BrokerAddresses addresses,
+            OutgoingTls tls,
+            FirstSync firstSync) {
+        this.accountService = accountService;
+        this.ids = ids;
+        this.clock = clock;
+        this.addresses = addresses;
+        this.tls = tls;
+        this.firstSync = firstSync;
+        this.pool = new ConnectionPool(
+                this::credential,
+                (account, credential) -> connect(account, credential, new Options.Builder()),
+                threads,
+                clock::instant);
+    }
 
     private static ScheduledExecutorService timers() {
         ScheduledThreadPoolExecutor timers = new ScheduledThreadPoolExecutor(

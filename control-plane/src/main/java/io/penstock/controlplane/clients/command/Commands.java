@@ -7,24 +7,23 @@ import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Shown;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.core.Response;
 import java.util.function.Function;
 
 /** Calls that change one object in the database: each is the change, or with `dryRun` what it would do. */
 @ApplicationScoped
 public class Commands {
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final DryRuns dryRuns;
+    private final Idempotency idempotency;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    DryRuns dryRuns;
-
-    @Inject
-    Idempotency idempotency;
+    Commands(RequestInfo request, Tenancy tenancy, DryRuns dryRuns, Idempotency idempotency) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.dryRuns = dryRuns;
+        this.idempotency = idempotency;
+    }
 
     /**
      * Makes an object that belongs to the object `parent`; at most once for a key.

@@ -13,7 +13,6 @@ import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -27,14 +26,15 @@ public class DryRuns {
     /** Fields that tell when and not what. */
     private static final List<String> NOISE = List.of("etag", "updated_at", "sync", "usage");
 
-    @Inject
-    Tenancy tenancy;
+    private final Tenancy tenancy;
+    private final RequestInfo request;
+    private final ObjectMapper json;
 
-    @Inject
-    RequestInfo request;
-
-    @Inject
-    ObjectMapper json;
+    DryRuns(Tenancy tenancy, RequestInfo request, ObjectMapper json) {
+        this.tenancy = tenancy;
+        this.request = request;
+        this.json = json;
+    }
 
     /** Carries the outcome out of the transaction that it ends. */
     private static final class Undone extends RuntimeException {

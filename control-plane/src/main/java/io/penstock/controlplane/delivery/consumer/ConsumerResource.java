@@ -17,7 +17,6 @@ import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.ws.rs.Consumes;
@@ -44,29 +43,33 @@ import java.util.Map;
 public class ConsumerResource {
     private static final int MAX_PENDING_PAGE = 100;
 
-    @Inject
-    Statuses statuses;
+    private final Statuses statuses;
+    private final Diagnoses diagnoses;
+    private final StreamAccess access;
+    private final JetStream jetStream;
+    private final Consumers consumers;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Idempotency idempotency;
 
-    @Inject
-    Diagnoses diagnoses;
-
-    @Inject
-    StreamAccess access;
-
-    @Inject
-    JetStream jetStream;
-
-    @Inject
-    Consumers consumers;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    Idempotency idempotency;
+    ConsumerResource(
+            Statuses statuses,
+            Diagnoses diagnoses,
+            StreamAccess access,
+            JetStream jetStream,
+            Consumers consumers,
+            Paging paging,
+            Bodies bodies,
+            Idempotency idempotency) {
+        this.statuses = statuses;
+        this.diagnoses = diagnoses;
+        this.access = access;
+        this.jetStream = jetStream;
+        this.consumers = consumers;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.idempotency = idempotency;
+    }
 
     /** Until when. */
     public record PauseRequest(

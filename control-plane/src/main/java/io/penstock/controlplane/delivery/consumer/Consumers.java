@@ -17,7 +17,6 @@ import io.penstock.controlplane.streams.stream.Removals;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.math.BigInteger;
 import java.time.Clock;
 import java.time.Instant;
@@ -41,20 +40,19 @@ public class Consumers {
             "max_waiting",
             "mem_storage");
 
-    @Inject
-    JetStream jetStream;
+    private final JetStream jetStream;
+    private final StreamAccess access;
+    private final BrokerAudit audit;
+    private final Removals removals;
+    private final Clock clock;
 
-    @Inject
-    StreamAccess access;
-
-    @Inject
-    BrokerAudit audit;
-
-    @Inject
-    Removals removals;
-
-    @Inject
-    Clock clock;
+    Consumers(JetStream jetStream, StreamAccess access, BrokerAudit audit, Removals removals, Clock clock) {
+        this.jetStream = jetStream;
+        this.access = access;
+        this.audit = audit;
+        this.removals = removals;
+        this.clock = clock;
+    }
 
     /** The broker's info on a consumer of a living stream. */
     public JsonNode find(String account, String stream, String consumer, Permission permission) {

@@ -18,7 +18,6 @@ import io.penstock.controlplane.tenants.project.DefaultReplicas;
 import io.penstock.controlplane.tenants.project.ProjectEntity;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.time.Instant;
@@ -29,47 +28,51 @@ import java.util.Map;
 class BootstrapSteps {
     private static final String NAME = "default";
 
-    @Inject
-    Tenancy tenancy;
+    private final Tenancy tenancy;
+    private final OrganizationRepository organizations;
+    private final ProjectRepository projects;
+    private final DefaultReplicas replicas;
+    private final AccountRepository accounts;
+    private final GroupRepository groups;
+    private final Accounts factory;
+    private final Reconciler reconciler;
+    private final Locator locator;
+    private final RoleAssignments roles;
+    private final Audit audit;
+    private final EntityManager database;
+    private final Clock clock;
+    private final Entitlements entitlements;
 
-    @Inject
-    OrganizationRepository organizations;
-
-    @Inject
-    ProjectRepository projects;
-
-    @Inject
-    DefaultReplicas replicas;
-
-    @Inject
-    AccountRepository accounts;
-
-    @Inject
-    GroupRepository groups;
-
-    @Inject
-    Accounts factory;
-
-    @Inject
-    Reconciler reconciler;
-
-    @Inject
-    Locator locator;
-
-    @Inject
-    RoleAssignments roles;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    EntityManager database;
-
-    @Inject
-    Clock clock;
-
-    @Inject
-    Entitlements entitlements;
+    BootstrapSteps(
+            Tenancy tenancy,
+            OrganizationRepository organizations,
+            ProjectRepository projects,
+            DefaultReplicas replicas,
+            AccountRepository accounts,
+            GroupRepository groups,
+            Accounts factory,
+            Reconciler reconciler,
+            Locator locator,
+            RoleAssignments roles,
+            Audit audit,
+            EntityManager database,
+            Clock clock,
+            Entitlements entitlements) {
+        this.tenancy = tenancy;
+        this.organizations = organizations;
+        this.projects = projects;
+        this.replicas = replicas;
+        this.accounts = accounts;
+        this.groups = groups;
+        this.factory = factory;
+        this.reconciler = reconciler;
+        this.locator = locator;
+        this.roles = roles;
+        this.audit = audit;
+        this.database = database;
+        this.clock = clock;
+        this.entitlements = entitlements;
+    }
 
     /** Returns whether the step is done; false asks to come back later. */
     boolean run(BootstrapStep step, BootstrapEntity plan, Principal who) {

@@ -15,7 +15,6 @@ import io.penstock.controlplane.tenants.plan.Owners;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.LockModeType;
 import java.time.Clock;
@@ -45,41 +44,45 @@ public class Bootstraps implements OrganizationStarter {
 
     private static final TypeReference<List<BootstrapView.Step>> STEPS = new TypeReference<>() {};
 
-    @Inject
-    Tenancy tenancy;
+    private final Tenancy tenancy;
+    private final BootstrapRepository sagas;
+    private final BootstrapSteps steps;
+    private final Organizations organizations;
+    private final OrganizationNames names;
+    private final EntityManager database;
+    private final ObjectMapper json;
+    private final Ids ids;
+    private final Clock clock;
+    private final Background background;
+    private final Owners owners;
+    private final int maxOrganizations;
 
-    @Inject
-    BootstrapRepository sagas;
-
-    @Inject
-    BootstrapSteps steps;
-
-    @Inject
-    Organizations organizations;
-
-    @Inject
-    OrganizationNames names;
-
-    @Inject
-    EntityManager database;
-
-    @Inject
-    ObjectMapper json;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
-
-    @Inject
-    Background background;
-
-    @Inject
-    Owners owners;
-
-    @ConfigProperty(name = "penstock.organizations-per-person", defaultValue = "5")
-    int maxOrganizations;
+    Bootstraps(
+            Tenancy tenancy,
+            BootstrapRepository sagas,
+            BootstrapSteps steps,
+            Organizations organizations,
+            OrganizationNames names,
+            EntityManager database,
+            ObjectMapper json,
+            Ids ids,
+            Clock clock,
+            Background background,
+            Owners owners,
+            @ConfigProperty(name = "penstock.organizations-per-person", defaultValue = "5") int maxOrganizations) {
+        this.tenancy = tenancy;
+        this.sagas = sagas;
+        this.steps = steps;
+        this.organizations = organizations;
+        this.names = names;
+        this.database = database;
+        this.json = json;
+        this.ids = ids;
+        this.clock = clock;
+        this.background = background;
+        this.owners = owners;
+        this.maxOrganizations = maxOrganizations;
+    }
 
     /** Starts the saga unless the person has one or belongs to an organisation already. */
     public void start(Principal who) {

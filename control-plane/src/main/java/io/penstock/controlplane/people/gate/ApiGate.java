@@ -16,7 +16,6 @@ import io.penstock.controlplane.platform.web.Self;
 import io.penstock.controlplane.platform.web.Staff;
 import io.penstock.controlplane.tenants.access.BearerTokens;
 import io.vertx.ext.web.RoutingContext;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import java.lang.reflect.Method;
 import java.net.URI;
@@ -41,26 +40,30 @@ public class ApiGate {
 
     private static final Map<String, Method> OPERATIONS = new ConcurrentHashMap<>();
 
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Identities identities;
+    private final BearerTokens tokens;
+    private final Tenancy tenancy;
+    private final RateLimits limits;
+    private final Csrf csrf;
+    private final URI publicUrl;
 
-    @Inject
-    Identities identities;
-
-    @Inject
-    BearerTokens tokens;
-
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    RateLimits limits;
-
-    @Inject
-    Csrf csrf;
-
-    @ConfigProperty(name = "penstock.public-url")
-    URI publicUrl;
+    ApiGate(
+            RequestInfo request,
+            Identities identities,
+            BearerTokens tokens,
+            Tenancy tenancy,
+            RateLimits limits,
+            Csrf csrf,
+            @ConfigProperty(name = "penstock.public-url") URI publicUrl) {
+        this.request = request;
+        this.identities = identities;
+        this.tokens = tokens;
+        this.tenancy = tenancy;
+        this.limits = limits;
+        this.csrf = csrf;
+        this.publicUrl = publicUrl;
+    }
 
     @ServerRequestFilter
     public void pass(ContainerRequestContext context, SimpleResourceInfo resource, RoutingContext routing) {

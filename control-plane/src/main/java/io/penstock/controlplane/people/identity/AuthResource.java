@@ -6,7 +6,6 @@ import io.penstock.controlplane.platform.web.Public;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Self;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.CookieParam;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
@@ -28,23 +27,27 @@ public class AuthResource {
 
     static final String COOKIE = "q_session";
 
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Identities identities;
+    private final Users users;
+    private final Bootstraps bootstraps;
+    private final Sessions sessions;
+    private final ProviderLogout provider;
 
-    @Inject
-    Identities identities;
-
-    @Inject
-    Users users;
-
-    @Inject
-    Bootstraps bootstraps;
-
-    @Inject
-    Sessions sessions;
-
-    @Inject
-    ProviderLogout provider;
+    AuthResource(
+            RequestInfo request,
+            Identities identities,
+            Users users,
+            Bootstraps bootstraps,
+            Sessions sessions,
+            ProviderLogout provider) {
+        this.request = request;
+        this.identities = identities;
+        this.users = users;
+        this.bootstraps = bootstraps;
+        this.sessions = sessions;
+        this.provider = provider;
+    }
 
     /** Where the browser goes after sign-out. */
     public record LogoutResult(String redirect) {}

@@ -10,7 +10,6 @@ import io.quarkus.oidc.RefreshToken;
 import io.quarkus.security.identity.CurrentIdentityAssociation;
 import io.quarkus.security.identity.SecurityIdentity;
 import jakarta.enterprise.context.RequestScoped;
-import jakarta.inject.Inject;
 import jakarta.json.JsonString;
 import java.time.Duration;
 import java.time.Instant;
@@ -34,16 +33,16 @@ public class Identities {
     private static final String STAFF_ROLE = "penstock-staff";
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    @Inject
-    CurrentIdentityAssociation association;
-
-    @Inject
-    Users users;
-
-    @Inject
-    SecondFactors factors;
-
+    private final CurrentIdentityAssociation association;
+    private final Users users;
+    private final SecondFactors factors;
     private Session found;
+
+    Identities(CurrentIdentityAssociation association, Users users, SecondFactors factors) {
+        this.association = association;
+        this.users = users;
+        this.factors = factors;
+    }
 
     /** A person and the identity provider's id of the session, which stays the same when tokens are refreshed. */
     public record Session(Principal principal, String sid, boolean staff) {}

@@ -12,7 +12,6 @@ import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Self;
 import io.penstock.controlplane.tenants.org.Organizations;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.validation.constraints.NotNull;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.CookieParam;
@@ -29,32 +28,36 @@ import java.util.Locale;
 @Produces("application/json")
 @RunOnVirtualThread
 public class MeResource {
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Identities identities;
+    private final Organizations organizations;
+    private final Bootstraps bootstraps;
+    private final Csrf csrf;
+    private final Persons persons;
+    private final Sessions sessions;
+    private final Bodies bodies;
+    private final SecondFactors factors;
 
-    @Inject
-    Identities identities;
-
-    @Inject
-    Organizations organizations;
-
-    @Inject
-    Bootstraps bootstraps;
-
-    @Inject
-    Csrf csrf;
-
-    @Inject
-    Persons persons;
-
-    @Inject
-    Sessions sessions;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    SecondFactors factors;
+    MeResource(
+            RequestInfo request,
+            Identities identities,
+            Organizations organizations,
+            Bootstraps bootstraps,
+            Csrf csrf,
+            Persons persons,
+            Sessions sessions,
+            Bodies bodies,
+            SecondFactors factors) {
+        this.request = request;
+        this.identities = identities;
+        this.organizations = organizations;
+        this.bootstraps = bootstraps;
+        this.csrf = csrf;
+        this.persons = persons;
+        this.sessions = sessions;
+        this.bodies = bodies;
+        this.factors = factors;
+    }
 
     /** The person. */
     public record MeUser(String id, String email, String name) {}

@@ -2,13 +2,15 @@ package io.penstock.controlplane.people.identity;
 
 import io.penstock.controlplane.platform.mail.Mails;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 
 /** The mails about passwords. Text of users is not in them, so there is nothing to escape. */
 @ApplicationScoped
 public class PasswordMails {
-    @Inject
-    Mails mails;
+    private final Mails mails;
+
+    PasswordMails(Mails mails) {
+        this.mails = mails;
+    }
 
     void reset(String to, String token) {
         // In the fragment, which no server and no log on the way gets to see.

@@ -3,7 +3,6 @@ package io.penstock.controlplane.people.identity;
 import io.penstock.controlplane.platform.web.Bodies;
 import io.penstock.controlplane.platform.web.Public;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.validation.constraints.Email;
 import jakarta.validation.constraints.NotEmpty;
 import jakarta.validation.constraints.NotNull;
@@ -19,11 +18,13 @@ import jakarta.ws.rs.core.Response;
 @Produces("application/json")
 @RunOnVirtualThread
 public class PasswordResetResource {
-    @Inject
-    PasswordResets resets;
+    private final PasswordResets resets;
+    private final Bodies bodies;
 
-    @Inject
-    Bodies bodies;
+    PasswordResetResource(PasswordResets resets, Bodies bodies) {
+        this.resets = resets;
+        this.bodies = bodies;
+    }
 
     /** Whose. */
     public record PasswordResetRequest(

@@ -10,7 +10,6 @@ import io.penstock.controlplane.platform.web.Etags;
 import io.penstock.controlplane.platform.web.PersistentMacs;
 import io.penstock.controlplane.platform.web.Secrets;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -34,32 +33,36 @@ public class PasswordResets {
     /** Mails to one address in a day. */
     private static final int MOST = 5;
 
-    @Inject
-    Tenancy tenancy;
+    private final Tenancy tenancy;
+    private final UserDirectory directory;
+    private final PasswordMails mails;
+    private final EntityManager database;
+    private final Background background;
+    private final Secrets secrets;
+    private final PersistentMacs macs;
+    private final MemberAudit audit;
+    private final Clock clock;
 
-    @Inject
-    UserDirectory directory;
-
-    @Inject
-    PasswordMails mails;
-
-    @Inject
-    EntityManager database;
-
-    @Inject
-    Background background;
-
-    @Inject
-    Secrets secrets;
-
-    @Inject
-    PersistentMacs macs;
-
-    @Inject
-    MemberAudit audit;
-
-    @Inject
-    Clock clock;
+    PasswordResets(
+            Tenancy tenancy,
+            UserDirectory directory,
+            PasswordMails mails,
+            EntityManager database,
+            Background background,
+            Secrets secrets,
+            PersistentMacs macs,
+            MemberAudit audit,
+            Clock clock) {
+        this.tenancy = tenancy;
+        this.directory = directory;
+        this.mails = mails;
+        this.database = database;
+        this.background = background;
+        this.secrets = secrets;
+        this.macs = macs;
+        this.audit = audit;
+        this.clock = clock;
+    }
 
     private record Sent(int count, Instant first, Instant last) {}
 

@@ -15,7 +15,6 @@ import io.penstock.controlplane.tenants.org.Organizations;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.time.Duration;
@@ -35,38 +34,42 @@ public class Persons {
     private static final Duration GRACE = Duration.ofDays(30);
     private static final int BATCH = 20;
 
-    @Inject
-    Tenancy tenancy;
+    private final Tenancy tenancy;
+    private final Organizations organizations;
+    private final Members members;
+    private final Closing closing;
+    private final UserDirectory directory;
+    private final SecondFactors factors;
+    private final SignInSettings signIn;
+    private final IdentityBroker broker;
+    private final Audit audit;
+    private final EntityManager database;
+    private final Clock clock;
 
-    @Inject
-    Organizations organizations;
-
-    @Inject
-    Members members;
-
-    @Inject
-    Closing closing;
-
-    @Inject
-    UserDirectory directory;
-
-    @Inject
-    SecondFactors factors;
-
-    @Inject
-    SignInSettings signIn;
-
-    @Inject
-    IdentityBroker broker;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    EntityManager database;
-
-    @Inject
-    Clock clock;
+    Persons(
+            Tenancy tenancy,
+            Organizations organizations,
+            Members members,
+            Closing closing,
+            UserDirectory directory,
+            SecondFactors factors,
+            SignInSettings signIn,
+            IdentityBroker broker,
+            Audit audit,
+            EntityManager database,
+            Clock clock) {
+        this.tenancy = tenancy;
+        this.organizations = organizations;
+        this.members = members;
+        this.closing = closing;
+        this.directory = directory;
+        this.factors = factors;
+        this.signIn = signIn;
+        this.broker = broker;
+        this.audit = audit;
+        this.database = database;
+        this.clock = clock;
+    }
 
     private record Due(String userId, String sub) {}
 

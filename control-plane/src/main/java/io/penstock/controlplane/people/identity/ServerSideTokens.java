@@ -12,7 +12,6 @@ import io.vertx.ext.web.RoutingContext;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Alternative;
-import jakarta.inject.Inject;
 import java.util.Optional;
 import org.jboss.logging.Logger;
 
@@ -34,8 +33,11 @@ public class ServerSideTokens implements TokenStateManager {
     /** The id that a request came with. */
     static final String SESSION_ID = ServerSideTokens.class.getName();
 
-    @Inject
-    Sessions sessions;
+    private final Sessions sessions;
+
+    ServerSideTokens(Sessions sessions) {
+        this.sessions = sessions;
+    }
 
     @Override
     public Uni<String> createTokenState(

@@ -7,7 +7,6 @@ import io.penstock.controlplane.platform.web.Etags;
 import io.penstock.controlplane.platform.web.Secrets;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -28,23 +27,27 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
  */
 @ApplicationScoped
 public class Sessions {
-    @Inject
-    EntityManager database;
+    private final EntityManager database;
+    private final Tenancy tenancy;
+    private final Secrets secrets;
+    private final ObjectMapper json;
+    private final Clock clock;
+    private final Duration absolute;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    Secrets secrets;
-
-    @Inject
-    ObjectMapper json;
-
-    @Inject
-    Clock clock;
-
-    @ConfigProperty(name = "penstock.session.absolute", defaultValue = "24h")
-    Duration absolute;
+    Sessions(
+            EntityManager database,
+            Tenancy tenancy,
+            Secrets secrets,
+            ObjectMapper json,
+            Clock clock,
+            @ConfigProperty(name = "penstock.session.absolute", defaultValue = "24h") Duration absolute) {
+        this.database = database;
+        this.tenancy = tenancy;
+        this.secrets = secrets;
+        this.json = json;
+        this.clock = clock;
+        this.absolute = absolute;
+    }
 
     /** What the identity provider gave for a session. Only records of earlier releases are not `plain`: they have Quarkus' encryption too. */
     public record Tokens(

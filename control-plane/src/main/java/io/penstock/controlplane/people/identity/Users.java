@@ -6,7 +6,6 @@ import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Ids;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.time.Duration;
@@ -22,17 +21,17 @@ public class Users {
     private static final String BY_SUB =
             "select id, email, name, deleted_at, profile_changed_at from app_user where sub = ?1";
 
-    @Inject
-    EntityManager database;
+    private final EntityManager database;
+    private final Tenancy tenancy;
+    private final Ids ids;
+    private final Clock clock;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
+    Users(EntityManager database, Tenancy tenancy, Ids ids, Clock clock) {
+        this.database = database;
+        this.tenancy = tenancy;
+        this.ids = ids;
+        this.clock = clock;
+    }
 
     public Principal principal(String sub, String email, String name) {
         return principal(sub, email, name, clock.instant());

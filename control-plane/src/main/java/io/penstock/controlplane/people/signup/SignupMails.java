@@ -2,13 +2,15 @@ package io.penstock.controlplane.people.signup;
 
 import io.penstock.controlplane.platform.mail.Mails;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 
 /** The mails of sign-up. Text of users is not in them, so there is nothing to escape. */
 @ApplicationScoped
 public class SignupMails {
-    @Inject
-    Mails mails;
+    private final Mails mails;
+
+    SignupMails(Mails mails) {
+        this.mails = mails;
+    }
 
     void proof(String to, String code, String token) {
         String link = mails.link("/verify?token=" + token);

@@ -5,7 +5,6 @@ import io.penstock.controlplane.platform.web.Bodies;
 import io.penstock.controlplane.platform.web.Public;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.validation.constraints.Email;
 import jakarta.validation.constraints.NotEmpty;
 import jakarta.validation.constraints.NotNull;
@@ -25,20 +24,20 @@ import java.time.Instant;
 @Produces("application/json")
 @RunOnVirtualThread
 public class SignupResource {
-    @Inject
-    Signups signups;
+    private final Signups signups;
+    private final Bodies bodies;
+    private final InvitedSignups invited;
+    private final PasswordSignIn sessions;
+    private final RequestInfo request;
 
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    InvitedSignups invited;
-
-    @Inject
-    PasswordSignIn sessions;
-
-    @Inject
-    RequestInfo request;
+    SignupResource(
+            Signups signups, Bodies bodies, InvitedSignups invited, PasswordSignIn sessions, RequestInfo request) {
+        this.signups = signups;
+        this.bodies = bodies;
+        this.invited = invited;
+        this.sessions = sessions;
+        this.request = request;
+    }
 
     /** The form. The password comes with the confirmation, from whoever has the mail. */
     public record SignupRequest(

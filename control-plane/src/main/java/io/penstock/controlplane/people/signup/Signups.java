@@ -11,7 +11,6 @@ import io.penstock.controlplane.platform.web.Background;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.platform.web.Secrets;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,35 +40,39 @@ public class Signups {
 
     private static final Logger LOG = Logger.getLogger(Signups.class);
 
-    @Inject
-    Tenancy tenancy;
+    private final Tenancy tenancy;
+    private final SignupRepository signups;
+    private final UserDirectory directory;
+    private final Persons persons;
+    private final SignupMails mails;
+    private final Secrets secrets;
+    private final Ids ids;
+    private final Clock clock;
+    private final Background background;
+    private final SignupLimits limits;
 
-    @Inject
-    SignupRepository signups;
-
-    @Inject
-    UserDirectory directory;
-
-    @Inject
-    Persons persons;
-
-    @Inject
-    SignupMails mails;
-
-    @Inject
-    Secrets secrets;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
-
-    @Inject
-    Background background;
-
-    @Inject
-    SignupLimits limits;
+    Signups(
+            Tenancy tenancy,
+            SignupRepository signups,
+            UserDirectory directory,
+            Persons persons,
+            SignupMails mails,
+            Secrets secrets,
+            Ids ids,
+            Clock clock,
+            Background background,
+            SignupLimits limits) {
+        this.tenancy = tenancy;
+        this.signups = signups;
+        this.directory = directory;
+        this.persons = persons;
+        this.mails = mails;
+        this.secrets = secrets;
+        this.ids = ids;
+        this.clock = clock;
+        this.background = background;
+        this.limits = limits;
+    }
 
     private record Proof(String code, String token) {}
 

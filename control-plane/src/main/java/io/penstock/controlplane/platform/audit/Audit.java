@@ -10,7 +10,6 @@ import io.penstock.controlplane.platform.web.RequestInfo;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.ContextNotActiveException;
 import jakarta.enterprise.inject.IllegalProductException;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.util.HashMap;
@@ -20,23 +19,27 @@ import java.util.Map;
 /** Writes audit events in the transaction of the change, so that there is never one without the other. */
 @ApplicationScoped
 public class Audit {
-    @Inject
-    EntityManager database;
+    private final EntityManager database;
+    private final AuditRepository events;
+    private final RequestInfo request;
+    private final ObjectMapper json;
+    private final Ids ids;
+    private final Clock clock;
 
-    @Inject
-    AuditRepository events;
-
-    @Inject
-    RequestInfo request;
-
-    @Inject
-    ObjectMapper json;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
+    Audit(
+            EntityManager database,
+            AuditRepository events,
+            RequestInfo request,
+            ObjectMapper json,
+            Ids ids,
+            Clock clock) {
+        this.database = database;
+        this.events = events;
+        this.request = request;
+        this.json = json;
+        this.ids = ids;
+        this.clock = clock;
+    }
 
     /** The changed fields with the name of their object, so that a reader of the log need not look its id up. */
     public static Map<String, Object> named(String name, Map<String, ?> changed) {

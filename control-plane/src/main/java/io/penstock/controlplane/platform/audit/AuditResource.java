@@ -12,7 +12,6 @@ import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -38,20 +37,19 @@ public class AuditResource {
     private static final Set<String> PARAMETERS = Set.of(
             "page[size]", "page[after]", "filter[action]", "filter[resource]", "filter[time][gte]", "filter[time][lt]");
 
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final AuditRepository events;
+    private final Paging paging;
+    private final ObjectMapper json;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    AuditRepository events;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    ObjectMapper json;
+    AuditResource(RequestInfo request, Tenancy tenancy, AuditRepository events, Paging paging, ObjectMapper json) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.events = events;
+        this.paging = paging;
+        this.json = json;
+    }
 
     /** Who did it. */
     public record AuditActor(String kind, String id, String name, String tokenId) {}

@@ -6,7 +6,6 @@ import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -18,14 +17,15 @@ import java.util.function.Supplier;
  */
 @ApplicationScoped
 public class BrokerAudit {
-    @Inject
-    Audit audit;
+    private final Audit audit;
+    private final Tenancy tenancy;
+    private final RequestInfo request;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    RequestInfo request;
+    BrokerAudit(Audit audit, Tenancy tenancy, RequestInfo request) {
+        this.audit = audit;
+        this.tenancy = tenancy;
+        this.request = request;
+    }
 
     public JsonNode around(
             String accountId, String action, String resource, Map<String, ?> details, Supplier<JsonNode> work) {

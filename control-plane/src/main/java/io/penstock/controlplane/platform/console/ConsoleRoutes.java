@@ -7,7 +7,6 @@ import io.vertx.ext.web.handler.FileSystemAccess;
 import io.vertx.ext.web.handler.StaticHandler;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
-import jakarta.inject.Inject;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -26,9 +25,11 @@ public class ConsoleRoutes {
     /** Before the REST layer, which answers 404 itself for every path it does not know. */
     private static final int BEFORE_REST = 15_000;
 
-    @Inject
-    @ConfigProperty(name = "penstock.console.directory")
-    Optional<Path> directory;
+    private final Optional<Path> directory;
+
+    ConsoleRoutes(@ConfigProperty(name = "penstock.console.directory") Optional<Path> directory) {
+        this.directory = directory;
+    }
 
     void register(@Observes Router router) {
         StaticHandler files;

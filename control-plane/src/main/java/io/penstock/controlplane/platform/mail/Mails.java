@@ -8,7 +8,6 @@ import io.quarkus.runtime.Startup;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.Vertx;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.net.URI;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -23,19 +22,20 @@ public class Mails {
     private static final int ATTEMPTS = 3;
     private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(15);
 
-    @Inject
-    ReactiveMailer mailer;
-
-    @Inject
-    Vertx vertx;
-
-    @ConfigProperty(name = "penstock.public-url")
-    URI publicUrl;
-
+    private final ReactiveMailer mailer;
+    private final Vertx vertx;
+    private final URI publicUrl;
     private final Counter sent;
     private final Counter failures;
 
-    Mails(MeterRegistry registry) {
+    Mails(
+            ReactiveMailer mailer,
+            Vertx vertx,
+            @ConfigProperty(name = "penstock.public-url") URI publicUrl,
+            MeterRegistry registry) {
+        this.mailer = mailer;
+        this.vertx = vertx;
+        this.publicUrl = publicUrl;
         var attempts = Counter.builder("penstock.mail.attempts")
                 .description("Attempts to hand a mail to the SMTP server.")
                 .withRegistry(registry);

@@ -7,7 +7,6 @@ import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Instance;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.time.Duration;
@@ -25,18 +24,17 @@ public class DueTasks {
 
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(30);
 
-    @Inject
-    EntityManager database;
+    private final EntityManager database;
+    private final Tenancy tenancy;
+    private final Instance<DueHandler> handlers;
+    private final Clock clock;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    @Any
-    Instance<DueHandler> handlers;
-
-    @Inject
-    Clock clock;
+    DueTasks(EntityManager database, Tenancy tenancy, @Any Instance<DueHandler> handlers, Clock clock) {
+        this.database = database;
+        this.tenancy = tenancy;
+        this.handlers = handlers;
+        this.clock = clock;
+    }
 
     /** What to do: `ref` names the object for its kind's handler. */
     public record Task(String kind, String ref, String orgId, String accountId, int attempts) {}

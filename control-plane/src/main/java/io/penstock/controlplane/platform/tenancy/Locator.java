@@ -1,7 +1,6 @@
 package io.penstock.controlplane.platform.tenancy;
 
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.util.List;
 import java.util.Optional;
@@ -9,8 +8,11 @@ import java.util.Optional;
 /** Keeps which organisation and project an id belongs to, in the transaction that makes or deletes the object. */
 @ApplicationScoped
 public class Locator {
-    @Inject
-    EntityManager database;
+    private final EntityManager database;
+
+    Locator(EntityManager database) {
+        this.database = database;
+    }
 
     /** Of the organisation itself: roles and tokens that are confined to projects do not reach it. */
     public void add(String id, String orgId) {

@@ -3,7 +3,6 @@ package io.penstock.controlplane.platform.tenancy;
 import io.penstock.controlplane.platform.problem.ProblemException;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.sql.PreparedStatement;
 import java.time.Duration;
@@ -28,8 +27,11 @@ public class Tenancy {
 
     private static final Rights OWNER = Rights.of(List.of(new Rights.Given(Role.OWNER, null)));
 
-    @Inject
-    EntityManager database;
+    private final EntityManager database;
+
+    Tenancy(EntityManager database) {
+        this.database = database;
+    }
 
     /** Before sign-in, and for tables that no organisation owns. No tenant's row is visible. */
     public <T> T anonymous(Supplier<T> work) {

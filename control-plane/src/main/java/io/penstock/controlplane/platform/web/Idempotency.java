@@ -7,7 +7,6 @@ import io.penstock.controlplane.platform.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.Response;
 import java.net.URI;
@@ -38,22 +37,20 @@ public class Idempotency {
     private static final Set<Integer> NOT_FINAL = Set.of(401, 403, 429);
     private static final ScopedValue<Run> RUN = ScopedValue.newInstance();
 
-    @Inject
-    IdempotencyKeys keys;
-
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    RequestInfo request;
-
-    @Inject
-    ObjectMapper json;
-
-    @Inject
-    Clock clock;
-
+    private final IdempotencyKeys keys;
+    private final Tenancy tenancy;
+    private final RequestInfo request;
+    private final ObjectMapper json;
+    private final Clock clock;
     private final Set<Run> running = ConcurrentHashMap.newKeySet();
+
+    Idempotency(IdempotencyKeys keys, Tenancy tenancy, RequestInfo request, ObjectMapper json, Clock clock) {
+        this.keys = keys;
+        this.tenancy = tenancy;
+        this.request = request;
+        this.json = json;
+        this.clock = clock;
+    }
 
     /** An answer: `stored` is what a repeat gets, which is the entity itself unless that holds a secret. */
     public record Answer(int status, Object entity, Object stored, String etag, String location) {

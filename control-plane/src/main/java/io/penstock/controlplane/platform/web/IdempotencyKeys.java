@@ -2,7 +2,6 @@ package io.penstock.controlplane.platform.web;
 
 import io.penstock.controlplane.platform.tenancy.Principal;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.Query;
 import java.time.Instant;
@@ -12,8 +11,11 @@ import java.util.Optional;
 /** The rows behind {@link Idempotency}. Each call runs in its caller's transaction, which has to be one of the key's owner. */
 @ApplicationScoped
 class IdempotencyKeys {
-    @Inject
-    EntityManager database;
+    private final EntityManager database;
+
+    IdempotencyKeys(EntityManager database) {
+        this.database = database;
+    }
 
     /** Whose key it is, and for which call. */
     record Slot(Principal who, String route, String key) {}

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import io.penstock.controlplane.platform.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Window;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +18,13 @@ public class Paging {
     /** Most rows of a page. */
     public static final int MAX_SIZE = 500;
 
-    @Inject
-    Secrets secrets;
+    private final Secrets secrets;
+    private final RequestInfo request;
 
-    @Inject
-    RequestInfo request;
+    Paging(Secrets secrets, RequestInfo request) {
+        this.secrets = secrets;
+        this.request = request;
+    }
 
     /**
      * A page of rows.

@@ -5,7 +5,6 @@ import io.penstock.controlplane.platform.problem.ProblemException;
 import io.quarkus.security.AuthenticationFailedException;
 import io.quarkus.security.ForbiddenException;
 import io.quarkus.security.UnauthorizedException;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.WebApplicationException;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.Response;
@@ -24,8 +23,11 @@ public class Problems {
     private static final Logger LOG = Logger.getLogger(Problems.class);
     private static final String DOCS = "https://docs.penstock.cloud/errors/";
 
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+
+    Problems(RequestInfo request) {
+        this.request = request;
+    }
 
     /** The body of a problem answer. */
     public record Body(

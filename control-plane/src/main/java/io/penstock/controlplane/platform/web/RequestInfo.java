@@ -6,20 +6,20 @@ import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.support.proxy.ClientAddresses;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.RequestScoped;
-import jakarta.inject.Inject;
 
 /** Who asks, from where, and under which id the answer can be found again. Lives as long as its request. */
 @RequestScoped
 public class RequestInfo {
     static final String REQUEST_ID = "penstock.request-id";
 
-    @Inject
-    RoutingContext routing;
-
-    @Inject
-    ClientAddresses addresses;
-
+    private final RoutingContext routing;
+    private final ClientAddresses addresses;
     private Principal principal;
+
+    RequestInfo(RoutingContext routing, ClientAddresses addresses) {
+        this.routing = routing;
+        this.addresses = addresses;
+    }
 
     public String requestId() {
         return routing.get(REQUEST_ID, "req_unknown");

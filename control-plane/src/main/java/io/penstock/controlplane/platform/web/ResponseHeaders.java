@@ -5,7 +5,6 @@ import io.vertx.core.MultiMap;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
-import jakarta.inject.Inject;
 import java.net.URI;
 import java.util.List;
 import java.util.Optional;
@@ -18,17 +17,21 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 public class ResponseHeaders {
     private static final Pattern REQUEST_ID = Pattern.compile("[A-Za-z0-9._:-]{1,64}");
 
-    @Inject
-    Ids ids;
+    private final Ids ids;
+    private final URI publicUrl;
+    private final Optional<String> identityUrl;
+    private final Optional<List<String>> websocketUrls;
 
-    @ConfigProperty(name = "penstock.public-url")
-    URI publicUrl;
-
-    @ConfigProperty(name = "penstock.identity-url")
-    Optional<String> identityUrl;
-
-    @ConfigProperty(name = "penstock.websocket-urls")
-    Optional<List<String>> websocketUrls;
+    ResponseHeaders(
+            Ids ids,
+            @ConfigProperty(name = "penstock.public-url") URI publicUrl,
+            @ConfigProperty(name = "penstock.identity-url") Optional<String> identityUrl,
+            @ConfigProperty(name = "penstock.websocket-urls") Optional<List<String>> websocketUrls) {
+        this.ids = ids;
+        this.publicUrl = publicUrl;
+        this.identityUrl = identityUrl;
+        this.websocketUrls = websocketUrls;
+    }
 
     void register(@Observes Filters filters) {
         String policy = contentSecurityPolicy();

@@ -27,7 +27,6 @@ import io.penstock.controlplane.tenants.group.TemplateCheck;
 import io.penstock.controlplane.tenants.plan.Pool;
 import io.penstock.controlplane.tenants.plan.Room;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.LinkedHashMap;
@@ -38,44 +37,48 @@ import java.util.Objects;
 /** Settings of an account and what a change of them does. Runs in its caller's transaction. */
 @ApplicationScoped
 public class AccountChanges {
-    @Inject
-    AccountRepository accounts;
+    private final AccountRepository accounts;
+    private final AccountSharing sharing;
+    private final AccountViews views;
+    private final Accounts factory;
+    private final TemplateCheck templates;
+    private final SyncQueue queue;
+    private final Audit audit;
+    private final Clock clock;
+    private final DefaultPermissions defaults;
+    private final ObjectMapper json;
+    private final Pool pool;
+    private final AccountPool shares;
+    private final RegionChanges regionChanges;
 
-    @Inject
-    AccountSharing sharing;
-
-    @Inject
-    AccountViews views;
-
-    @Inject
-    Accounts factory;
-
-    @Inject
-    TemplateCheck templates;
-
-    @Inject
-    SyncQueue queue;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    Clock clock;
-
-    @Inject
-    DefaultPermissions defaults;
-
-    @Inject
-    ObjectMapper json;
-
-    @Inject
-    Pool pool;
-
-    @Inject
-    AccountPool shares;
-
-    @Inject
-    RegionChanges regionChanges;
+    AccountChanges(
+            AccountRepository accounts,
+            AccountSharing sharing,
+            AccountViews views,
+            Accounts factory,
+            TemplateCheck templates,
+            SyncQueue queue,
+            Audit audit,
+            Clock clock,
+            DefaultPermissions defaults,
+            ObjectMapper json,
+            Pool pool,
+            AccountPool shares,
+            RegionChanges regionChanges) {
+        this.accounts = accounts;
+        this.sharing = sharing;
+        this.views = views;
+        this.factory = factory;
+        this.templates = templates;
+        this.queue = queue;
+        this.audit = audit;
+        this.clock = clock;
+        this.defaults = defaults;
+        this.json = json;
+        this.pool = pool;
+        this.shares = shares;
+        this.regionChanges = regionChanges;
+    }
 
     /** Checks everything that needs no database. */
     void validate(PermissionSet permissions, List<SubjectMapping> mappings) {

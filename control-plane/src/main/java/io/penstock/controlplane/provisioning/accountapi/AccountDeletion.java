@@ -21,7 +21,6 @@ import io.penstock.controlplane.tenants.plan.Room;
 import io.penstock.controlplane.tenants.project.ProjectEntity;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -34,44 +33,48 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
  */
 @ApplicationScoped
 public class AccountDeletion {
-    @Inject
-    AccountRepository accounts;
+    private final AccountRepository accounts;
+    private final ProjectRepository projects;
+    private final UserRepository users;
+    private final AccountSharing sharing;
+    private final ShareRepository shares;
+    private final AccountChanges changes;
+    private final Operations operations;
+    private final DueTasks due;
+    private final Audit audit;
+    private final Clock clock;
+    private final Pool pool;
+    private final AccountPool pooled;
+    private final Duration window;
 
-    @Inject
-    ProjectRepository projects;
-
-    @Inject
-    UserRepository users;
-
-    @Inject
-    AccountSharing sharing;
-
-    @Inject
-    ShareRepository shares;
-
-    @Inject
-    AccountChanges changes;
-
-    @Inject
-    Operations operations;
-
-    @Inject
-    DueTasks due;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    Clock clock;
-
-    @Inject
-    Pool pool;
-
-    @Inject
-    AccountPool pooled;
-
-    @ConfigProperty(name = "penstock.restore-window", defaultValue = "168h")
-    Duration window;
+    AccountDeletion(
+            AccountRepository accounts,
+            ProjectRepository projects,
+            UserRepository users,
+            AccountSharing sharing,
+            ShareRepository shares,
+            AccountChanges changes,
+            Operations operations,
+            DueTasks due,
+            Audit audit,
+            Clock clock,
+            Pool pool,
+            AccountPool pooled,
+            @ConfigProperty(name = "penstock.restore-window", defaultValue = "168h") Duration window) {
+        this.accounts = accounts;
+        this.projects = projects;
+        this.users = users;
+        this.sharing = sharing;
+        this.shares = shares;
+        this.changes = changes;
+        this.operations = operations;
+        this.due = due;
+        this.audit = audit;
+        this.clock = clock;
+        this.pool = pool;
+        this.pooled = pooled;
+        this.window = window;
+    }
 
     /** What came out: the operation, and for a dry run what it would touch. */
     record Result(Operations.View operation, Outcome<Operations.View> outcome) {}

@@ -15,7 +15,6 @@ import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.project.ProjectEntity;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.util.List;
@@ -39,32 +38,36 @@ public class AccountPurge implements DueHandler {
             "broker_user",
             "signing_key_group");
 
-    @Inject
-    Tenancy tenancy;
+    private final Tenancy tenancy;
+    private final EntityManager database;
+    private final AccountRepository accounts;
+    private final ProjectRepository projects;
+    private final JetStream jetStream;
+    private final AccountService accountService;
+    private final Audit audit;
+    private final Ids ids;
+    private final Clock clock;
 
-    @Inject
-    EntityManager database;
-
-    @Inject
-    AccountRepository accounts;
-
-    @Inject
-    ProjectRepository projects;
-
-    @Inject
-    JetStream jetStream;
-
-    @Inject
-    AccountService accountService;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
+    AccountPurge(
+            Tenancy tenancy,
+            EntityManager database,
+            AccountRepository accounts,
+            ProjectRepository projects,
+            JetStream jetStream,
+            AccountService accountService,
+            Audit audit,
+            Ids ids,
+            Clock clock) {
+        this.tenancy = tenancy;
+        this.database = database;
+        this.accounts = accounts;
+        this.projects = projects;
+        this.jetStream = jetStream;
+        this.accountService = accountService;
+        this.audit = audit;
+        this.ids = ids;
+        this.clock = clock;
+    }
 
     @Override
     public String kind() {

@@ -39,7 +39,6 @@ import io.penstock.controlplane.tenants.plan.Pool;
 import io.penstock.controlplane.tenants.project.ProjectEntity;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.ws.rs.Consumes;
@@ -67,71 +66,75 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 @Produces("application/json")
 @RunOnVirtualThread
 public class AccountResource {
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final ProjectRepository projects;
+    private final AccountRepository accounts;
+    private final Accounts factory;
+    private final AccountViews views;
+    private final AccountChanges changes;
+    private final AccountDeletion deletion;
+    private final AccountUse use;
+    private final Commands commands;
+    private final DryRuns dryRuns;
+    private final BrokerUsage usage;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Idempotency idempotency;
+    private final Pool pool;
+    private final AccountPool shares;
+    private final Holds holds;
+    private final CreationQueue creations;
+    private final Regions regions;
+    private final RegionChanges regionChanges;
+    private final boolean tlsRequired;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    ProjectRepository projects;
-
-    @Inject
-    AccountRepository accounts;
-
-    @Inject
-    Accounts factory;
-
-    @Inject
-    AccountViews views;
-
-    @Inject
-    AccountChanges changes;
-
-    @Inject
-    AccountDeletion deletion;
-
-    @Inject
-    AccountUse use;
-
-    @Inject
-    Commands commands;
-
-    @Inject
-    DryRuns dryRuns;
-
-    @Inject
-    BrokerUsage usage;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    Idempotency idempotency;
-
-    @Inject
-    Pool pool;
-
-    @Inject
-    AccountPool shares;
-
-    @Inject
-    Holds holds;
-
-    @Inject
-    CreationQueue creations;
-
-    @Inject
-    Regions regions;
-
-    @Inject
-    RegionChanges regionChanges;
-
-    @ConfigProperty(name = "penstock.tls-required", defaultValue = "false")
-    boolean tlsRequired;
+    AccountResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            ProjectRepository projects,
+            AccountRepository accounts,
+            Accounts factory,
+            AccountViews views,
+            AccountChanges changes,
+            AccountDeletion deletion,
+            AccountUse use,
+            Commands commands,
+            DryRuns dryRuns,
+            BrokerUsage usage,
+            Paging paging,
+            Bodies bodies,
+            Idempotency idempotency,
+            Pool pool,
+            AccountPool shares,
+            Holds holds,
+            CreationQueue creations,
+            Regions regions,
+            RegionChanges regionChanges,
+            @ConfigProperty(name = "penstock.tls-required", defaultValue = "false") boolean tlsRequired) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.projects = projects;
+        this.accounts = accounts;
+        this.factory = factory;
+        this.views = views;
+        this.changes = changes;
+        this.deletion = deletion;
+        this.use = use;
+        this.commands = commands;
+        this.dryRuns = dryRuns;
+        this.usage = usage;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.idempotency = idempotency;
+        this.pool = pool;
+        this.shares = shares;
+        this.holds = holds;
+        this.creations = creations;
+        this.regions = regions;
+        this.regionChanges = regionChanges;
+        this.tlsRequired = tlsRequired;
+    }
 
     /** An account as it is shown. */
     public record Account(

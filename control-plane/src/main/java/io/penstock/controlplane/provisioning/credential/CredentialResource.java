@@ -21,7 +21,6 @@ import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Size;
@@ -52,56 +51,60 @@ public class CredentialResource {
     private static final String DELIVERED = "secret_already_delivered";
     private static final Duration LONGEST_OVERLAP = Duration.ofDays(30);
 
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final AccountRepository accounts;
+    private final UserRepository users;
+    private final IssuanceRepository issuances;
+    private final Users userChanges;
+    private final Issuing issuing;
+    private final Revoking revoking;
+    private final Commands commands;
+    private final DryRuns dryRuns;
+    private final Audit audit;
+    private final Clock clock;
+    private final LedgerMirror ledger;
+    private final CredentialViews views;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Idempotency idempotency;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    AccountRepository accounts;
-
-    @Inject
-    UserRepository users;
-
-    @Inject
-    IssuanceRepository issuances;
-
-    @Inject
-    Users userChanges;
-
-    @Inject
-    Issuing issuing;
-
-    @Inject
-    Revoking revoking;
-
-    @Inject
-    Commands commands;
-
-    @Inject
-    DryRuns dryRuns;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    Clock clock;
-
-    @Inject
-    LedgerMirror ledger;
-
-    @Inject
-    CredentialViews views;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    Idempotency idempotency;
+    CredentialResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            AccountRepository accounts,
+            UserRepository users,
+            IssuanceRepository issuances,
+            Users userChanges,
+            Issuing issuing,
+            Revoking revoking,
+            Commands commands,
+            DryRuns dryRuns,
+            Audit audit,
+            Clock clock,
+            LedgerMirror ledger,
+            CredentialViews views,
+            Paging paging,
+            Bodies bodies,
+            Idempotency idempotency) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.accounts = accounts;
+        this.users = users;
+        this.issuances = issuances;
+        this.userChanges = userChanges;
+        this.issuing = issuing;
+        this.revoking = revoking;
+        this.commands = commands;
+        this.dryRuns = dryRuns;
+        this.audit = audit;
+        this.clock = clock;
+        this.ledger = ledger;
+        this.views = views;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.idempotency = idempotency;
+    }
 
     /** A new user. */
     public record UserCreate(

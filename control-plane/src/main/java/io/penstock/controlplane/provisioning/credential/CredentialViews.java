@@ -9,7 +9,6 @@ import io.penstock.controlplane.tenants.group.GroupEntity;
 import io.penstock.controlplane.tenants.group.GroupRepository;
 import io.penstock.controlplane.tenants.group.ScopeTemplate;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Comparator;
@@ -23,20 +22,24 @@ import java.util.stream.Stream;
 /** Groups, users and issuances as they are shown. Runs in its caller's transaction. */
 @ApplicationScoped
 public class CredentialViews {
-    @Inject
-    Accounts accounts;
+    private final Accounts accounts;
+    private final UserRepository users;
+    private final GroupRepository groups;
+    private final IssuanceRepository issuances;
+    private final Clock clock;
 
-    @Inject
-    UserRepository users;
-
-    @Inject
-    GroupRepository groups;
-
-    @Inject
-    IssuanceRepository issuances;
-
-    @Inject
-    Clock clock;
+    CredentialViews(
+            Accounts accounts,
+            UserRepository users,
+            GroupRepository groups,
+            IssuanceRepository issuances,
+            Clock clock) {
+        this.accounts = accounts;
+        this.users = users;
+        this.groups = groups;
+        this.issuances = issuances;
+        this.clock = clock;
+    }
 
     /** A signing-key group. */
     public record SigningKeyGroup(

@@ -27,7 +27,6 @@ import io.penstock.controlplane.tenants.group.GroupRepository;
 import io.penstock.controlplane.tenants.group.ScopeTemplate;
 import io.penstock.controlplane.tenants.group.TemplateCheck;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Size;
@@ -58,59 +57,63 @@ public class GroupResource {
     private static final Duration DEFAULT_OVERLAP = Duration.ofDays(3);
     private static final Duration LONGEST_OVERLAP = Duration.ofDays(365);
 
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final AccountRepository accounts;
+    private final GroupRepository groups;
+    private final UserRepository users;
+    private final Accounts factory;
+    private final AccountService accountService;
+    private final CredentialViews views;
+    private final TemplateCheck check;
+    private final SyncQueue queue;
+    private final Locator locator;
+    private final Commands commands;
+    private final DryRuns dryRuns;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Idempotency idempotency;
+    private final Audit audit;
+    private final Clock clock;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    AccountRepository accounts;
-
-    @Inject
-    GroupRepository groups;
-
-    @Inject
-    UserRepository users;
-
-    @Inject
-    Accounts factory;
-
-    @Inject
-    AccountService accountService;
-
-    @Inject
-    CredentialViews views;
-
-    @Inject
-    TemplateCheck check;
-
-    @Inject
-    SyncQueue queue;
-
-    @Inject
-    Locator locator;
-
-    @Inject
-    Commands commands;
-
-    @Inject
-    DryRuns dryRuns;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    Idempotency idempotency;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    Clock clock;
+    GroupResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            AccountRepository accounts,
+            GroupRepository groups,
+            UserRepository users,
+            Accounts factory,
+            AccountService accountService,
+            CredentialViews views,
+            TemplateCheck check,
+            SyncQueue queue,
+            Locator locator,
+            Commands commands,
+            DryRuns dryRuns,
+            Paging paging,
+            Bodies bodies,
+            Idempotency idempotency,
+            Audit audit,
+            Clock clock) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.accounts = accounts;
+        this.groups = groups;
+        this.users = users;
+        this.factory = factory;
+        this.accountService = accountService;
+        this.views = views;
+        this.check = check;
+        this.queue = queue;
+        this.locator = locator;
+        this.commands = commands;
+        this.dryRuns = dryRuns;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.idempotency = idempotency;
+        this.audit = audit;
+        this.clock = clock;
+    }
 
     /** A new group. */
     public record SigningKeyGroupCreate(

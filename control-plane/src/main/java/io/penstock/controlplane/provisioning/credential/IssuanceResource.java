@@ -12,7 +12,6 @@ import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
@@ -31,41 +30,45 @@ import java.util.Map;
 @Produces("application/json")
 @RunOnVirtualThread
 public class IssuanceResource {
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final AccountRepository accounts;
+    private final UserRepository users;
+    private final IssuanceRepository issuances;
+    private final Revoking revoking;
+    private final LedgerMirror ledger;
+    private final CredentialViews views;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Idempotency idempotency;
+    private final Audit audit;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    AccountRepository accounts;
-
-    @Inject
-    UserRepository users;
-
-    @Inject
-    IssuanceRepository issuances;
-
-    @Inject
-    Revoking revoking;
-
-    @Inject
-    LedgerMirror ledger;
-
-    @Inject
-    CredentialViews views;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    Idempotency idempotency;
-
-    @Inject
-    Audit audit;
+    IssuanceResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            AccountRepository accounts,
+            UserRepository users,
+            IssuanceRepository issuances,
+            Revoking revoking,
+            LedgerMirror ledger,
+            CredentialViews views,
+            Paging paging,
+            Bodies bodies,
+            Idempotency idempotency,
+            Audit audit) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.accounts = accounts;
+        this.users = users;
+        this.issuances = issuances;
+        this.revoking = revoking;
+        this.ledger = ledger;
+        this.views = views;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.idempotency = idempotency;
+        this.audit = audit;
+    }
 
     @GET
     @Requires(Permission.CREDENTIALS_READ)

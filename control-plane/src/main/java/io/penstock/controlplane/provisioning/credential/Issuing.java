@@ -19,7 +19,6 @@ import io.penstock.controlplane.provisioning.reconcile.Reconciler;
 import io.penstock.controlplane.tenants.group.GroupEntity;
 import io.penstock.controlplane.tenants.group.GroupRepository;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -38,41 +37,45 @@ public class Issuing {
     static final Duration SHORTEST = Duration.ofMinutes(1);
     static final Duration LONGEST = Duration.ofDays(365);
 
-    @Inject
-    Tenancy tenancy;
+    private final Tenancy tenancy;
+    private final UserRepository users;
+    private final GroupRepository groups;
+    private final IssuanceRepository issuances;
+    private final CredentialViews views;
+    private final AccountService accountService;
+    private final Reconciler reconciler;
+    private final Locator locator;
+    private final Audit audit;
+    private final RequestInfo request;
+    private final Ids ids;
+    private final Clock clock;
 
-    @Inject
-    UserRepository users;
-
-    @Inject
-    GroupRepository groups;
-
-    @Inject
-    IssuanceRepository issuances;
-
-    @Inject
-    CredentialViews views;
-
-    @Inject
-    AccountService accountService;
-
-    @Inject
-    Reconciler reconciler;
-
-    @Inject
-    Locator locator;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    RequestInfo request;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
+    Issuing(
+            Tenancy tenancy,
+            UserRepository users,
+            GroupRepository groups,
+            IssuanceRepository issuances,
+            CredentialViews views,
+            AccountService accountService,
+            Reconciler reconciler,
+            Locator locator,
+            Audit audit,
+            RequestInfo request,
+            Ids ids,
+            Clock clock) {
+        this.tenancy = tenancy;
+        this.users = users;
+        this.groups = groups;
+        this.issuances = issuances;
+        this.views = views;
+        this.accountService = accountService;
+        this.reconciler = reconciler;
+        this.locator = locator;
+        this.audit = audit;
+        this.request = request;
+        this.ids = ids;
+        this.clock = clock;
+    }
 
     /** What came out; `jwt` and `creds` go to the caller and nowhere else. Both are null when they were delivered before. */
     public record Result(CredentialViews.User user, CredentialViews.Issuance issuance, String jwt, String creds) {

@@ -5,7 +5,6 @@ import io.penstock.controlplane.clients.accountservice.AccountService.LedgerEntr
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Ids;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -27,20 +26,19 @@ public class LedgerMirror {
 
     private final Map<String, Instant> asked = new ConcurrentHashMap<>();
 
-    @Inject
-    AccountService accountService;
+    private final AccountService accountService;
+    private final Tenancy tenancy;
+    private final IssuanceRepository issuances;
+    private final Ids ids;
+    private final Clock clock;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    IssuanceRepository issuances;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
+    LedgerMirror(AccountService accountService, Tenancy tenancy, IssuanceRepository issuances, Ids ids, Clock clock) {
+        this.accountService = accountService;
+        this.tenancy = tenancy;
+        this.issuances = issuances;
+        this.ids = ids;
+        this.clock = clock;
+    }
 
     public void refresh(String orgId, String accountId) {
         Instant now = clock.instant();

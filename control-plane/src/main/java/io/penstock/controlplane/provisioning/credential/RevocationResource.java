@@ -17,7 +17,6 @@ import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Size;
@@ -45,35 +44,39 @@ import java.util.Map;
 public class RevocationResource {
     private static final String KEY = "\\*|U[A-Z2-7]{55}";
 
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final AccountRepository accounts;
+    private final IssuanceRepository issuances;
+    private final AccountService accountService;
+    private final Audit audit;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Idempotency idempotency;
+    private final Clock clock;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    AccountRepository accounts;
-
-    @Inject
-    IssuanceRepository issuances;
-
-    @Inject
-    AccountService accountService;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    Idempotency idempotency;
-
-    @Inject
-    Clock clock;
+    RevocationResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            AccountRepository accounts,
+            IssuanceRepository issuances,
+            AccountService accountService,
+            Audit audit,
+            Paging paging,
+            Bodies bodies,
+            Idempotency idempotency,
+            Clock clock) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.accounts = accounts;
+        this.issuances = issuances;
+        this.accountService = accountService;
+        this.audit = audit;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.idempotency = idempotency;
+        this.clock = clock;
+    }
 
     /** A revocation as it is shown. */
     public record Revocation(

@@ -9,7 +9,6 @@ import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,29 +29,33 @@ import java.util.stream.Collectors;
 public class Revoking implements DueHandler {
     static final String KIND = "issuance.revoke";
 
-    @Inject
-    Tenancy tenancy;
+    private final Tenancy tenancy;
+    private final IssuanceRepository issuances;
+    private final AccountService accountService;
+    private final RequestInfo request;
+    private final DueTasks due;
+    private final Audit audit;
+    private final Ids ids;
+    private final Clock clock;
 
-    @Inject
-    IssuanceRepository issuances;
-
-    @Inject
-    AccountService accountService;
-
-    @Inject
-    RequestInfo request;
-
-    @Inject
-    DueTasks due;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
+    Revoking(
+            Tenancy tenancy,
+            IssuanceRepository issuances,
+            AccountService accountService,
+            RequestInfo request,
+            DueTasks due,
+            Audit audit,
+            Ids ids,
+            Clock clock) {
+        this.tenancy = tenancy;
+        this.issuances = issuances;
+        this.accountService = accountService;
+        this.request = request;
+        this.due = due;
+        this.audit = audit;
+        this.ids = ids;
+        this.clock = clock;
+    }
 
     /** Runs work in a transaction of the organisation: a person's, or the background's. */
     private interface InTransaction {

@@ -17,7 +17,6 @@ import io.penstock.controlplane.tenants.account.RateLimitsPatch;
 import io.penstock.controlplane.tenants.group.GroupEntity;
 import io.penstock.controlplane.tenants.group.GroupRepository;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,35 +26,39 @@ import java.util.Objects;
 /** Users of an account. Runs in its caller's transaction, except where it says otherwise. */
 @ApplicationScoped
 public class Users {
-    @Inject
-    AccountRepository accounts;
+    private final AccountRepository accounts;
+    private final UserRepository users;
+    private final GroupRepository groups;
+    private final IssuanceRepository issuances;
+    private final CredentialViews views;
+    private final AccountService accountService;
+    private final Locator locator;
+    private final Audit audit;
+    private final Ids ids;
+    private final Clock clock;
 
-    @Inject
-    UserRepository users;
-
-    @Inject
-    GroupRepository groups;
-
-    @Inject
-    IssuanceRepository issuances;
-
-    @Inject
-    CredentialViews views;
-
-    @Inject
-    AccountService accountService;
-
-    @Inject
-    Locator locator;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
+    Users(
+            AccountRepository accounts,
+            UserRepository users,
+            GroupRepository groups,
+            IssuanceRepository issuances,
+            CredentialViews views,
+            AccountService accountService,
+            Locator locator,
+            Audit audit,
+            Ids ids,
+            Clock clock) {
+        this.accounts = accounts;
+        this.users = users;
+        this.groups = groups;
+        this.issuances = issuances;
+        this.views = views;
+        this.accountService = accountService;
+        this.locator = locator;
+        this.audit = audit;
+        this.ids = ids;
+        this.clock = clock;
+    }
 
     /** What a new user is; all but the name may be null. */
     record Settings(

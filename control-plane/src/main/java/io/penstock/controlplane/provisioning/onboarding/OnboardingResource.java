@@ -12,7 +12,6 @@ import io.penstock.controlplane.provisioning.credential.LedgerMirror;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
@@ -34,26 +33,30 @@ import org.jboss.logging.Logger;
 public class OnboardingResource {
     private static final Logger LOG = Logger.getLogger(OnboardingResource.class);
 
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final AccountRepository accounts;
+    private final IssuanceRepository issuances;
+    private final LedgerMirror ledger;
+    private final JetStream jetStream;
+    private final Clock clock;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    AccountRepository accounts;
-
-    @Inject
-    IssuanceRepository issuances;
-
-    @Inject
-    LedgerMirror ledger;
-
-    @Inject
-    JetStream jetStream;
-
-    @Inject
-    Clock clock;
+    OnboardingResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            AccountRepository accounts,
+            IssuanceRepository issuances,
+            LedgerMirror ledger,
+            JetStream jetStream,
+            Clock clock) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.accounts = accounts;
+        this.issuances = issuances;
+        this.ledger = ledger;
+        this.jetStream = jetStream;
+        this.clock = clock;
+    }
 
     /** A step and when it was done. */
     public record OnboardingStep(boolean done, Instant at) {}

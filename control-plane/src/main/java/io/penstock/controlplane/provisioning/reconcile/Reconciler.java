@@ -27,7 +27,6 @@ import io.penstock.controlplane.tenants.group.PermissionSet;
 import io.penstock.controlplane.tenants.project.DefaultReplicas;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,53 +45,57 @@ public class Reconciler {
     private static final Duration POLL = Duration.ofSeconds(1);
     private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
 
-    @Inject
-    Tenancy tenancy;
+    private final Tenancy tenancy;
+    private final SyncQueue queue;
+    private final AccountRepository accounts;
+    private final GroupRepository groups;
+    private final ProjectRepository projects;
+    private final DefaultReplicas replicas;
+    private final Accounts factory;
+    private final AccountViews views;
+    private final SharingClaims sharing;
+    private final GroupScopes scopes;
+    private final AccountPool shares;
+    private final AccountService accountService;
+    private final ObjectMapper json;
+    private final RegionHealth regionHealth;
+    private final Ids ids;
+    private final Clock clock;
 
-    @Inject
-    SyncQueue queue;
-
-    @Inject
-    AccountRepository accounts;
-
-    @Inject
-    GroupRepository groups;
-
-    @Inject
-    ProjectRepository projects;
-
-    @Inject
-    DefaultReplicas replicas;
-
-    @Inject
-    Accounts factory;
-
-    @Inject
-    AccountViews views;
-
-    @Inject
-    SharingClaims sharing;
-
-    @Inject
-    GroupScopes scopes;
-
-    @Inject
-    AccountPool shares;
-
-    @Inject
-    AccountService accountService;
-
-    @Inject
-    ObjectMapper json;
-
-    @Inject
-    RegionHealth regionHealth;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
+    Reconciler(
+            Tenancy tenancy,
+            SyncQueue queue,
+            AccountRepository accounts,
+            GroupRepository groups,
+            ProjectRepository projects,
+            DefaultReplicas replicas,
+            Accounts factory,
+            AccountViews views,
+            SharingClaims sharing,
+            GroupScopes scopes,
+            AccountPool shares,
+            AccountService accountService,
+            ObjectMapper json,
+            RegionHealth regionHealth,
+            Ids ids,
+            Clock clock) {
+        this.tenancy = tenancy;
+        this.queue = queue;
+        this.accounts = accounts;
+        this.groups = groups;
+        this.projects = projects;
+        this.replicas = replicas;
+        this.factory = factory;
+        this.views = views;
+        this.sharing = sharing;
+        this.scopes = scopes;
+        this.shares = shares;
+        this.accountService = accountService;
+        this.json = json;
+        this.regionHealth = regionHealth;
+        this.ids = ids;
+        this.clock = clock;
+    }
 
     private record Desired(AccountEntity account, List<GroupEntity> groups, AccountService.AccountSpec spec) {}
 

@@ -3,7 +3,6 @@ package io.penstock.controlplane.provisioning.sharing;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.tenants.account.SyncQueue;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.util.Collection;
 import org.jboss.logging.Logger;
 
@@ -15,11 +14,13 @@ import org.jboss.logging.Logger;
 public class AccountTouch {
     private static final Logger LOG = Logger.getLogger(AccountTouch.class);
 
-    @Inject
-    SyncQueue queue;
+    private final SyncQueue queue;
+    private final Tenancy tenancy;
 
-    @Inject
-    Tenancy tenancy;
+    AccountTouch(SyncQueue queue, Tenancy tenancy) {
+        this.queue = queue;
+        this.tenancy = tenancy;
+    }
 
     /** An account of some organisation that imports what was changed. */
     record Importer(String orgId, String accountId) {}

@@ -17,7 +17,6 @@ import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.SyncView;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.validation.Valid;
 import jakarta.validation.constraints.Max;
 import jakarta.validation.constraints.Min;
@@ -50,32 +49,36 @@ public class ExportResource {
     private static final String RESPONSE = "singleton|stream|chunked";
     private static final String RESPONSE_RULE = "singleton, stream or chunked";
 
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final AccountRepository accounts;
+    private final ExportRepository repository;
+    private final Exports exports;
+    private final AccountTouch accountTouch;
+    private final Commands commands;
+    private final Paging paging;
+    private final Bodies bodies;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    AccountRepository accounts;
-
-    @Inject
-    ExportRepository repository;
-
-    @Inject
-    Exports exports;
-
-    @Inject
-    AccountTouch accountTouch;
-
-    @Inject
-    Commands commands;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
+    ExportResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            AccountRepository accounts,
+            ExportRepository repository,
+            Exports exports,
+            AccountTouch accountTouch,
+            Commands commands,
+            Paging paging,
+            Bodies bodies) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.accounts = accounts;
+        this.repository = repository;
+        this.exports = exports;
+        this.accountTouch = accountTouch;
+        this.commands = commands;
+        this.paging = paging;
+        this.bodies = bodies;
+    }
 
     /** Latency reports of a service. */
     public record ServiceLatency(

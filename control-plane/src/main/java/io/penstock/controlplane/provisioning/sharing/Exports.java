@@ -14,7 +14,6 @@ import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.AccountViews;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,38 +22,42 @@ import java.util.Map;
 /** What accounts offer. Runs in its caller's transaction. */
 @ApplicationScoped
 public class Exports {
-    @Inject
-    AccountRepository accounts;
+    private final AccountRepository accounts;
+    private final AccountViews accountViews;
+    private final ExportRepository exports;
+    private final ShareRepository shares;
+    private final AccountSharing sharing;
+    private final AccountTouch accountTouch;
+    private final DueTasks due;
+    private final Locator locator;
+    private final Audit audit;
+    private final Ids ids;
+    private final Clock clock;
 
-    @Inject
-    AccountViews accountViews;
-
-    @Inject
-    ExportRepository exports;
-
-    @Inject
-    ShareRepository shares;
-
-    @Inject
-    AccountSharing sharing;
-
-    @Inject
-    AccountTouch accountTouch;
-
-    @Inject
-    DueTasks due;
-
-    @Inject
-    Locator locator;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
+    Exports(
+            AccountRepository accounts,
+            AccountViews accountViews,
+            ExportRepository exports,
+            ShareRepository shares,
+            AccountSharing sharing,
+            AccountTouch accountTouch,
+            DueTasks due,
+            Locator locator,
+            Audit audit,
+            Ids ids,
+            Clock clock) {
+        this.accounts = accounts;
+        this.accountViews = accountViews;
+        this.exports = exports;
+        this.shares = shares;
+        this.sharing = sharing;
+        this.accountTouch = accountTouch;
+        this.due = due;
+        this.locator = locator;
+        this.audit = audit;
+        this.ids = ids;
+        this.clock = clock;
+    }
 
     Outcome<ExportResource.Export> create(Scope scope, String accountId, ExportResource.ExportCreate form) {
         AccountEntity account = accounts.get(scope, accountId);

@@ -17,7 +17,6 @@ import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.SyncView;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Size;
@@ -43,29 +42,33 @@ import java.util.function.Function;
 @Produces("application/json")
 @RunOnVirtualThread
 public class ImportResource {
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final AccountRepository accounts;
+    private final ImportRepository repository;
+    private final Imports imports;
+    private final Commands commands;
+    private final Paging paging;
+    private final Bodies bodies;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    AccountRepository accounts;
-
-    @Inject
-    ImportRepository repository;
-
-    @Inject
-    Imports imports;
-
-    @Inject
-    Commands commands;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
+    ImportResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            AccountRepository accounts,
+            ImportRepository repository,
+            Imports imports,
+            Commands commands,
+            Paging paging,
+            Bodies bodies) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.accounts = accounts;
+        this.repository = repository;
+        this.imports = imports;
+        this.commands = commands;
+        this.paging = paging;
+        this.bodies = bodies;
+    }
 
     /** An import as it is shown. */
     public record Import(

@@ -14,7 +14,6 @@ import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.AccountViews;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.HashMap;
@@ -28,41 +27,45 @@ import java.util.stream.Stream;
 public class Imports {
     private static final int DEEPEST = 16;
 
-    @Inject
-    AccountRepository accounts;
+    private final AccountRepository accounts;
+    private final AccountViews accountViews;
+    private final ExportRepository exports;
+    private final ShareRepository shares;
+    private final ImportRepository imports;
+    private final AccountSharing sharing;
+    private final Offers offers;
+    private final AccountTouch accountTouch;
+    private final Locator locator;
+    private final Audit audit;
+    private final Ids ids;
+    private final Clock clock;
 
-    @Inject
-    AccountViews accountViews;
-
-    @Inject
-    ExportRepository exports;
-
-    @Inject
-    ShareRepository shares;
-
-    @Inject
-    ImportRepository imports;
-
-    @Inject
-    AccountSharing sharing;
-
-    @Inject
-    Offers offers;
-
-    @Inject
-    AccountTouch accountTouch;
-
-    @Inject
-    Locator locator;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
+    Imports(
+            AccountRepository accounts,
+            AccountViews accountViews,
+            ExportRepository exports,
+            ShareRepository shares,
+            ImportRepository imports,
+            AccountSharing sharing,
+            Offers offers,
+            AccountTouch accountTouch,
+            Locator locator,
+            Audit audit,
+            Ids ids,
+            Clock clock) {
+        this.accounts = accounts;
+        this.accountViews = accountViews;
+        this.exports = exports;
+        this.shares = shares;
+        this.imports = imports;
+        this.sharing = sharing;
+        this.offers = offers;
+        this.accountTouch = accountTouch;
+        this.locator = locator;
+        this.audit = audit;
+        this.ids = ids;
+        this.clock = clock;
+    }
 
     Outcome<ImportResource.Import> create(Scope scope, String accountId, ImportResource.ImportCreate form) {
         AccountEntity account = accounts.get(scope, accountId);

@@ -14,7 +14,6 @@ import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Tagged;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
@@ -33,26 +32,30 @@ import java.util.function.Function;
 @Produces("application/json")
 @RunOnVirtualThread
 public class OfferResource {
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final Offers offers;
+    private final DryRuns dryRuns;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Idempotency idempotency;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    Offers offers;
-
-    @Inject
-    DryRuns dryRuns;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    Idempotency idempotency;
+    OfferResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            Offers offers,
+            DryRuns dryRuns,
+            Paging paging,
+            Bodies bodies,
+            Idempotency idempotency) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.offers = offers;
+        this.dryRuns = dryRuns;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.idempotency = idempotency;
+    }
 
     /** A share as its target sees it. */
     public record Offer(

@@ -11,30 +11,33 @@ import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Clock;
 import java.util.Map;
 
 /** Shares as their target sees them: what is offered and nothing else of the exporter. Runs in its caller's transaction. */
 @ApplicationScoped
 public class Offers {
-    @Inject
-    AccountRepository accounts;
+    private final AccountRepository accounts;
+    private final ShareRepository shares;
+    private final ImportRepository imports;
+    private final AccountTouch accountTouch;
+    private final Audit audit;
+    private final Clock clock;
 
-    @Inject
-    ShareRepository shares;
-
-    @Inject
-    ImportRepository imports;
-
-    @Inject
-    AccountTouch accountTouch;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    Clock clock;
+    Offers(
+            AccountRepository accounts,
+            ShareRepository shares,
+            ImportRepository imports,
+            AccountTouch accountTouch,
+            Audit audit,
+            Clock clock) {
+        this.accounts = accounts;
+        this.shares = shares;
+        this.imports = imports;
+        this.accountTouch = accountTouch;
+        this.audit = audit;
+        this.clock = clock;
+    }
 
     Paging.Page<OfferResource.Offer> list(Scope scope, String accountId, Paging paging, Window window) {
         AccountEntity account = accounts.get(scope, accountId);

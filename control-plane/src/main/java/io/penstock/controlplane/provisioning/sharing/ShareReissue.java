@@ -6,7 +6,6 @@ import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Ids;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.util.List;
 
 /** Makes the activations of an export anew after its subject changed, and has the importers use them. */
@@ -14,23 +13,27 @@ import java.util.List;
 public class ShareReissue implements DueHandler {
     static final String KIND = "share.reissue";
 
-    @Inject
-    Tenancy tenancy;
+    private final Tenancy tenancy;
+    private final ExportRepository exports;
+    private final ShareRepository shares;
+    private final AccountService accountService;
+    private final AccountTouch accountTouch;
+    private final Ids ids;
 
-    @Inject
-    ExportRepository exports;
-
-    @Inject
-    ShareRepository shares;
-
-    @Inject
-    AccountService accountService;
-
-    @Inject
-    AccountTouch accountTouch;
-
-    @Inject
-    Ids ids;
+    ShareReissue(
+            Tenancy tenancy,
+            ExportRepository exports,
+            ShareRepository shares,
+            AccountService accountService,
+            AccountTouch accountTouch,
+            Ids ids) {
+        this.tenancy = tenancy;
+        this.exports = exports;
+        this.shares = shares;
+        this.accountService = accountService;
+        this.accountTouch = accountTouch;
+        this.ids = ids;
+    }
 
     @Override
     public String kind() {

@@ -17,7 +17,6 @@ import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.validation.constraints.Pattern;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
@@ -41,41 +40,45 @@ import java.util.function.Function;
 @Produces("application/json")
 @RunOnVirtualThread
 public class ShareResource {
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final ExportRepository exports;
+    private final ShareRepository repository;
+    private final Shares shares;
+    private final AccountService accountService;
+    private final AccountTouch accountTouch;
+    private final Commands commands;
+    private final DryRuns dryRuns;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Idempotency idempotency;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    ExportRepository exports;
-
-    @Inject
-    ShareRepository repository;
-
-    @Inject
-    Shares shares;
-
-    @Inject
-    AccountService accountService;
-
-    @Inject
-    AccountTouch accountTouch;
-
-    @Inject
-    Commands commands;
-
-    @Inject
-    DryRuns dryRuns;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    Idempotency idempotency;
+    ShareResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            ExportRepository exports,
+            ShareRepository repository,
+            Shares shares,
+            AccountService accountService,
+            AccountTouch accountTouch,
+            Commands commands,
+            DryRuns dryRuns,
+            Paging paging,
+            Bodies bodies,
+            Idempotency idempotency) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.exports = exports;
+        this.repository = repository;
+        this.shares = shares;
+        this.accountService = accountService;
+        this.accountTouch = accountTouch;
+        this.commands = commands;
+        this.dryRuns = dryRuns;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.idempotency = idempotency;
+    }
 
     /** A share as its exporter sees it. */
     public record Share(

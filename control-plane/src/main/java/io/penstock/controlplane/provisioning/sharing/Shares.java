@@ -13,7 +13,6 @@ import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,32 +25,36 @@ import java.util.Map;
 public class Shares {
     private static final Duration SHORTEST = Duration.ofMinutes(1);
 
-    @Inject
-    AccountRepository accounts;
+    private final AccountRepository accounts;
+    private final ExportRepository exports;
+    private final ShareRepository shares;
+    private final AccountTouch accountTouch;
+    private final Locator locator;
+    private final Audit audit;
+    private final ShareTargets targets;
+    private final Ids ids;
+    private final Clock clock;
 
-    @Inject
-    ExportRepository exports;
-
-    @Inject
-    ShareRepository shares;
-
-    @Inject
-    AccountTouch accountTouch;
-
-    @Inject
-    Locator locator;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    ShareTargets targets;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
+    Shares(
+            AccountRepository accounts,
+            ExportRepository exports,
+            ShareRepository shares,
+            AccountTouch accountTouch,
+            Locator locator,
+            Audit audit,
+            ShareTargets targets,
+            Ids ids,
+            Clock clock) {
+        this.accounts = accounts;
+        this.exports = exports;
+        this.shares = shares;
+        this.accountTouch = accountTouch;
+        this.locator = locator;
+        this.audit = audit;
+        this.targets = targets;
+        this.ids = ids;
+        this.clock = clock;
+    }
 
     /** A share that is decided on but not signed: what account-service is asked for, and the row to be. */
     record Plan(String exporterAccountId, AccountService.ActivationCommand activation, ShareEntity row) {}

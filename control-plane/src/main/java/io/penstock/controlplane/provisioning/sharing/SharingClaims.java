@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,14 +12,15 @@ import java.util.Objects;
 /** Exports and imports of an account as account-service signs them. Runs in a transaction of the account's organisation. */
 @ApplicationScoped
 public class SharingClaims {
-    @Inject
-    AccountSharing sharing;
+    private final AccountSharing sharing;
+    private final ShareRepository shares;
+    private final ObjectMapper json;
 
-    @Inject
-    ShareRepository shares;
-
-    @Inject
-    ObjectMapper json;
+    SharingClaims(AccountSharing sharing, ShareRepository shares, ObjectMapper json) {
+        this.sharing = sharing;
+        this.shares = shares;
+        this.json = json;
+    }
 
     public ArrayNode exports(String accountId) {
         ArrayNode out = json.createArrayNode();

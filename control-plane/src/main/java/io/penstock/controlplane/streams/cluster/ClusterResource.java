@@ -6,7 +6,6 @@ import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -20,14 +19,15 @@ import java.util.concurrent.ConcurrentHashMap;
 @Produces("application/json")
 @RunOnVirtualThread
 public class ClusterResource {
-    @Inject
-    StreamAccess access;
-
-    @Inject
-    Broker broker;
-
+    private final StreamAccess access;
+    private final Broker broker;
     /** Nodes as they answered last, by name, so that one that is gone keeps its zone. Written by every request. */
     private final Map<String, Broker.Node> heard = new ConcurrentHashMap<>();
+
+    ClusterResource(StreamAccess access, Broker broker) {
+        this.access = access;
+        this.broker = broker;
+    }
 
     @GET
     @Requires(Permission.STREAMS_READ)

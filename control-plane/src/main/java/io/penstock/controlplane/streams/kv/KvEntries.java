@@ -18,7 +18,6 @@ import io.penstock.controlplane.streams.stream.StreamKind;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.controlplane.tenants.account.AccountViews;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -44,20 +43,24 @@ public class KvEntries {
     private static final int LARGEST = 512 << 10;
     private static final String EXPECTED = "Nats-Expected-Last-Subject-Sequence";
 
-    @Inject
-    JetStream jetStream;
+    private final JetStream jetStream;
+    private final StreamSubjects subjects;
+    private final BrokerAudit audit;
+    private final AccountAccess access;
+    private final AccountViews accounts;
 
-    @Inject
-    StreamSubjects subjects;
-
-    @Inject
-    BrokerAudit audit;
-
-    @Inject
-    AccountAccess access;
-
-    @Inject
-    AccountViews accounts;
+    KvEntries(
+            JetStream jetStream,
+            StreamSubjects subjects,
+            BrokerAudit audit,
+            AccountAccess access,
+            AccountViews accounts) {
+        this.jetStream = jetStream;
+        this.subjects = subjects;
+        this.audit = audit;
+        this.access = access;
+        this.accounts = accounts;
+    }
 
     /** What to set; see {@link KvResource.KvEntryPut}. `expected` is null where any value may be there. */
     record Put(byte[] value, boolean createOnly, Long expected) {}

@@ -19,7 +19,6 @@ import io.penstock.controlplane.streams.stream.PublishChecks;
 import io.penstock.controlplane.streams.stream.Publishing;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.ws.rs.Consumes;
@@ -46,20 +45,19 @@ import java.util.Map;
 public class KvResource {
     private static final String REVISION = "\\d{1,18}";
 
-    @Inject
-    Buckets buckets;
+    private final Buckets buckets;
+    private final KvEntries entries;
+    private final Statuses statuses;
+    private final Paging paging;
+    private final Bodies bodies;
 
-    @Inject
-    KvEntries entries;
-
-    @Inject
-    Statuses statuses;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
+    KvResource(Buckets buckets, KvEntries entries, Statuses statuses, Paging paging, Bodies bodies) {
+        this.buckets = buckets;
+        this.entries = entries;
+        this.statuses = statuses;
+        this.paging = paging;
+        this.bodies = bodies;
+    }
 
     /** A key that has a value. */
     public record KvKey(String key, String revisions) {}

@@ -12,7 +12,6 @@ import io.penstock.controlplane.platform.problem.ProblemException;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -26,20 +25,19 @@ import java.util.stream.Stream;
 /** Objects of a bucket: what their metadata messages say. */
 @ApplicationScoped
 public class ObjectItems {
-    @Inject
-    JetStream jetStream;
+    private final JetStream jetStream;
+    private final StreamSubjects subjects;
+    private final BrokerAudit audit;
+    private final ObjectMapper json;
+    private final Clock clock;
 
-    @Inject
-    StreamSubjects subjects;
-
-    @Inject
-    BrokerAudit audit;
-
-    @Inject
-    ObjectMapper json;
-
-    @Inject
-    Clock clock;
+    ObjectItems(JetStream jetStream, StreamSubjects subjects, BrokerAudit audit, ObjectMapper json, Clock clock) {
+        this.jetStream = jetStream;
+        this.subjects = subjects;
+        this.audit = audit;
+        this.json = json;
+        this.clock = clock;
+    }
 
     /** An object's metadata, with the subject, sequence and time of the message that holds it. */
     record Stored(String subject, long seq, JsonNode time, ObjectNode meta) {

@@ -12,7 +12,6 @@ import io.penstock.controlplane.streams.stream.Buckets;
 import io.penstock.controlplane.streams.stream.PublishChecks;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -33,14 +32,15 @@ import java.util.Map;
 @Produces("application/json")
 @RunOnVirtualThread
 public class ObjectResource {
-    @Inject
-    Buckets buckets;
+    private final Buckets buckets;
+    private final ObjectItems items;
+    private final Paging paging;
 
-    @Inject
-    ObjectItems items;
-
-    @Inject
-    Paging paging;
+    ObjectResource(Buckets buckets, ObjectItems items, Paging paging) {
+        this.buckets = buckets;
+        this.items = items;
+        this.paging = paging;
+    }
 
     /** What an object stands for instead of its own content. */
     public record ObjectLink(String bucket, String name) {}

@@ -19,7 +19,6 @@ import io.penstock.controlplane.platform.web.Listing;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
@@ -31,26 +30,30 @@ import java.util.Map;
 public class Buckets {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-    @Inject
-    StreamAccess access;
+    private final StreamAccess access;
+    private final Streams streams;
+    private final Removals removals;
+    private final ObjectMapper json;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Idempotency idempotency;
 
-    @Inject
-    Streams streams;
-
-    @Inject
-    Removals removals;
-
-    @Inject
-    ObjectMapper json;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    Idempotency idempotency;
+    Buckets(
+            StreamAccess access,
+            Streams streams,
+            Removals removals,
+            ObjectMapper json,
+            Paging paging,
+            Bodies bodies,
+            Idempotency idempotency) {
+        this.access = access;
+        this.streams = streams;
+        this.removals = removals;
+        this.json = json;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.idempotency = idempotency;
+    }
 
     /** How a bucket of a kind is written as a stream and shown again. Pure. */
     public interface Form {

@@ -6,7 +6,6 @@ import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -21,14 +20,15 @@ import java.util.List;
 @Produces("application/json")
 @RunOnVirtualThread
 public class DeletedStreamResource {
-    @Inject
-    AccountAccess access;
+    private final AccountAccess access;
+    private final StreamRecords records;
+    private final Paging paging;
 
-    @Inject
-    StreamRecords records;
-
-    @Inject
-    Paging paging;
+    DeletedStreamResource(AccountAccess access, StreamRecords records, Paging paging) {
+        this.access = access;
+        this.records = records;
+        this.paging = paging;
+    }
 
     /** A deleted stream or bucket that can be restored. */
     public record DeletedStream(

@@ -9,7 +9,6 @@ import io.penstock.controlplane.platform.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
@@ -25,14 +24,15 @@ import java.util.Map;
 @Produces("application/json")
 @RunOnVirtualThread
 public class MessageResource {
-    @Inject
-    StreamAccess access;
+    private final StreamAccess access;
+    private final JetStream jetStream;
+    private final BrokerAudit audit;
 
-    @Inject
-    JetStream jetStream;
-
-    @Inject
-    BrokerAudit audit;
+    MessageResource(StreamAccess access, JetStream jetStream, BrokerAudit audit) {
+        this.access = access;
+        this.jetStream = jetStream;
+        this.audit = audit;
+    }
 
     @GET
     @Requires(Permission.MESSAGES_READ)

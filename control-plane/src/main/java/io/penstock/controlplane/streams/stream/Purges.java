@@ -9,7 +9,6 @@ import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.platform.problem.ErrorCode;
 import io.penstock.controlplane.platform.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.validation.constraints.Pattern;
 import java.math.BigInteger;
 import java.util.LinkedHashMap;
@@ -21,14 +20,15 @@ import java.util.OptionalLong;
 public class Purges {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-    @Inject
-    JetStream jetStream;
+    private final JetStream jetStream;
+    private final StreamSubjects subjects;
+    private final BrokerAudit audit;
 
-    @Inject
-    StreamSubjects subjects;
-
-    @Inject
-    BrokerAudit audit;
+    Purges(JetStream jetStream, StreamSubjects subjects, BrokerAudit audit) {
+        this.jetStream = jetStream;
+        this.subjects = subjects;
+        this.audit = audit;
+    }
 
     /** What to purge; nothing given means everything. */
     public record PurgeRequest(

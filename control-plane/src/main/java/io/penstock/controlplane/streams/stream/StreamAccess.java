@@ -22,7 +22,6 @@ import io.penstock.controlplane.tenants.project.DefaultReplicas;
 import io.penstock.controlplane.tenants.project.ProjectEntity;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -33,26 +32,30 @@ import java.util.stream.Collectors;
 /** The way to a stream: rights first, then whether it is deleted, then what the broker says of it. */
 @ApplicationScoped
 public class StreamAccess {
-    @Inject
-    DefaultReplicas replicas;
+    private final DefaultReplicas replicas;
+    private final AccountAccess access;
+    private final ProjectRepository projects;
+    private final StreamRecords records;
+    private final JetStream jetStream;
+    private final AccountRegions regions;
+    private final Tenancy tenancy;
 
-    @Inject
-    AccountAccess access;
-
-    @Inject
-    ProjectRepository projects;
-
-    @Inject
-    StreamRecords records;
-
-    @Inject
-    JetStream jetStream;
-
-    @Inject
-    AccountRegions regions;
-
-    @Inject
-    Tenancy tenancy;
+    StreamAccess(
+            DefaultReplicas replicas,
+            AccountAccess access,
+            ProjectRepository projects,
+            StreamRecords records,
+            JetStream jetStream,
+            AccountRegions regions,
+            Tenancy tenancy) {
+        this.replicas = replicas;
+        this.access = access;
+        this.projects = projects;
+        this.records = records;
+        this.jetStream = jetStream;
+        this.regions = regions;
+        this.tenancy = tenancy;
+    }
 
     /** A living stream. */
     public record Found(String account, JsonNode info, boolean deletionProtection) {

@@ -3,7 +3,6 @@ package io.penstock.controlplane.streams.stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.time.Instant;
 import java.util.List;
@@ -19,8 +18,11 @@ public class StreamRecords {
     private static final String COLUMNS =
             "account_id, name, created, deletion_protection, saved, messages, bytes, deleted_at, purge_at";
 
-    @Inject
-    EntityManager database;
+    private final EntityManager database;
+
+    StreamRecords(EntityManager database) {
+        this.database = database;
+    }
 
     Map<String, StreamRecord> ofAccount(String account) {
         return read(database.createNativeQuery("select " + COLUMNS + " from stream_record where account_id = ?1")

@@ -21,7 +21,6 @@ import io.penstock.controlplane.platform.web.Listing;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.DefaultValue;
@@ -48,35 +47,39 @@ import java.util.Optional;
 public class StreamResource {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
-    @Inject
-    StreamAccess access;
+    private final StreamAccess access;
+    private final JetStream jetStream;
+    private final StreamSubjects subjects;
+    private final Statuses statuses;
+    private final Streams streams;
+    private final Purges purges;
+    private final Removals removals;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Idempotency idempotency;
 
-    @Inject
-    JetStream jetStream;
-
-    @Inject
-    StreamSubjects subjects;
-
-    @Inject
-    Statuses statuses;
-
-    @Inject
-    Streams streams;
-
-    @Inject
-    Purges purges;
-
-    @Inject
-    Removals removals;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    Idempotency idempotency;
+    StreamResource(
+            StreamAccess access,
+            JetStream jetStream,
+            StreamSubjects subjects,
+            Statuses statuses,
+            Streams streams,
+            Purges purges,
+            Removals removals,
+            Paging paging,
+            Bodies bodies,
+            Idempotency idempotency) {
+        this.access = access;
+        this.jetStream = jetStream;
+        this.subjects = subjects;
+        this.statuses = statuses;
+        this.streams = streams;
+        this.purges = purges;
+        this.removals = removals;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.idempotency = idempotency;
+    }
 
     /** A subject and how many messages it has. */
     public record SubjectCount(String subject, String messages) {}

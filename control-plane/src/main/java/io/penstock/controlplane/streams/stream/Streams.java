@@ -18,7 +18,6 @@ import io.penstock.controlplane.platform.web.JsonSettings;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.streams.stream.StreamAccess.Found;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -33,35 +32,39 @@ public class Streams {
     private static final List<String> FIXED =
             List.of("name", "storage", "first_seq", "allow_msg_counter", "persist_mode");
 
-    @Inject
-    JetStream jetStream;
+    private final JetStream jetStream;
+    private final StreamRecords records;
+    private final StreamAccess access;
+    private final Trash trash;
+    private final StreamChecks checks;
+    private final Placing placing;
+    private final BrokerAudit audit;
+    private final Tenancy tenancy;
+    private final RequestInfo request;
+    private final Clock clock;
 
-    @Inject
-    StreamRecords records;
-
-    @Inject
-    StreamAccess access;
-
-    @Inject
-    Trash trash;
-
-    @Inject
-    StreamChecks checks;
-
-    @Inject
-    Placing placing;
-
-    @Inject
-    BrokerAudit audit;
-
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    RequestInfo request;
-
-    @Inject
-    Clock clock;
+    Streams(
+            JetStream jetStream,
+            StreamRecords records,
+            StreamAccess access,
+            Trash trash,
+            StreamChecks checks,
+            Placing placing,
+            BrokerAudit audit,
+            Tenancy tenancy,
+            RequestInfo request,
+            Clock clock) {
+        this.jetStream = jetStream;
+        this.records = records;
+        this.access = access;
+        this.trash = trash;
+        this.checks = checks;
+        this.placing = placing;
+        this.audit = audit;
+        this.tenancy = tenancy;
+        this.request = request;
+        this.clock = clock;
+    }
 
     /**
      * A stream to make: its configuration as the broker takes it, and our own settings. `earlier` is when a run of the same call began

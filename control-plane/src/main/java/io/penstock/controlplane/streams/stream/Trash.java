@@ -14,7 +14,6 @@ import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,26 +35,30 @@ public class Trash implements DueHandler {
     /** Consumers of a deleted stream are paused until long after its purge. */
     private static final Duration PAUSE = Duration.ofDays(3650);
 
-    @Inject
-    Tenancy tenancy;
+    private final Tenancy tenancy;
+    private final StreamRecords records;
+    private final JetStream jetStream;
+    private final DueTasks due;
+    private final ObjectMapper json;
+    private final Clock clock;
+    private final Duration window;
 
-    @Inject
-    StreamRecords records;
-
-    @Inject
-    JetStream jetStream;
-
-    @Inject
-    DueTasks due;
-
-    @Inject
-    ObjectMapper json;
-
-    @Inject
-    Clock clock;
-
-    @ConfigProperty(name = "penstock.restore-window", defaultValue = "168h")
-    Duration window;
+    Trash(
+            Tenancy tenancy,
+            StreamRecords records,
+            JetStream jetStream,
+            DueTasks due,
+            ObjectMapper json,
+            Clock clock,
+            @ConfigProperty(name = "penstock.restore-window", defaultValue = "168h") Duration window) {
+        this.tenancy = tenancy;
+        this.records = records;
+        this.jetStream = jetStream;
+        this.due = due;
+        this.json = json;
+        this.clock = clock;
+        this.window = window;
+    }
 
     /** When a stream deleted now is purged. */
     Instant purgeAt() {

@@ -2,7 +2,6 @@ package io.penstock.controlplane.tenants.access;
 
 import io.penstock.controlplane.platform.tenancy.TenantRepository;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.time.Instant;
 import java.util.List;
@@ -11,8 +10,11 @@ import java.util.Optional;
 /** Tokens of one organisation, and the hashes of their secrets. */
 @ApplicationScoped
 public class ApiTokenRepository extends TenantRepository<ApiTokenEntity> {
-    @Inject
-    EntityManager database;
+    private final EntityManager database;
+
+    ApiTokenRepository(EntityManager database) {
+        this.database = database;
+    }
 
     /** A secret that was presented: of which token, and until when it works when a rotation replaced it. */
     record Secret(String tokenId, Instant validUntil) {}

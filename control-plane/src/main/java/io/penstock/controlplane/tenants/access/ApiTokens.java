@@ -9,7 +9,6 @@ import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
@@ -26,26 +25,30 @@ public class ApiTokens {
 
     private final SecureRandom random = new SecureRandom();
 
-    @Inject
-    ApiTokenRepository tokens;
+    private final ApiTokenRepository tokens;
+    private final RoleAssignmentRepository assignments;
+    private final ProjectRepository projects;
+    private final Locator locator;
+    private final Audit audit;
+    private final Ids ids;
+    private final Clock clock;
 
-    @Inject
-    RoleAssignmentRepository assignments;
-
-    @Inject
-    ProjectRepository projects;
-
-    @Inject
-    Locator locator;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
+    ApiTokens(
+            ApiTokenRepository tokens,
+            RoleAssignmentRepository assignments,
+            ProjectRepository projects,
+            Locator locator,
+            Audit audit,
+            Ids ids,
+            Clock clock) {
+        this.tokens = tokens;
+        this.assignments = assignments;
+        this.projects = projects;
+        this.locator = locator;
+        this.audit = audit;
+        this.ids = ids;
+        this.clock = clock;
+    }
 
     /** What a token shall be. */
     record Wish(String name, List<String> scopes, List<String> projectIds, List<String> cidrs, Duration life) {}

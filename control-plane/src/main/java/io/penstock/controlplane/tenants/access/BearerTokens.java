@@ -5,7 +5,6 @@ import io.penstock.controlplane.platform.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.time.Instant;
@@ -19,17 +18,17 @@ import java.util.regex.Pattern;
 public class BearerTokens {
     private static final Pattern BEARER = Pattern.compile("(?i)bearer +(\\S+)");
 
-    @Inject
-    Tenancy tenancy;
+    private final Tenancy tenancy;
+    private final ApiTokenRepository tokens;
+    private final EntityManager database;
+    private final Clock clock;
 
-    @Inject
-    ApiTokenRepository tokens;
-
-    @Inject
-    EntityManager database;
-
-    @Inject
-    Clock clock;
+    BearerTokens(Tenancy tenancy, ApiTokenRepository tokens, EntityManager database, Clock clock) {
+        this.tenancy = tenancy;
+        this.tokens = tokens;
+        this.database = database;
+        this.clock = clock;
+    }
 
     /** Where a call comes from. */
     public record Origin(String ip, String userAgent) {}

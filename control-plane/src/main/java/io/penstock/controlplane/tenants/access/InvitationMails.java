@@ -2,13 +2,15 @@ package io.penstock.controlplane.tenants.access;
 
 import io.penstock.controlplane.platform.mail.Mails;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 
 /** The mail of an invitation. The names in it are texts of users. */
 @ApplicationScoped
 public class InvitationMails {
-    @Inject
-    Mails mails;
+    private final Mails mails;
+
+    InvitationMails(Mails mails) {
+        this.mails = mails;
+    }
 
     void invite(String to, String organization, String inviter, String role, String token) {
         // In the fragment, which no server and no log on the way gets to see.

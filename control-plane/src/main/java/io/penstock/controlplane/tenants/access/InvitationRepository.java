@@ -4,7 +4,6 @@ import io.penstock.controlplane.platform.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.TenantRepository;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.LockModeType;
 import java.util.List;
@@ -13,8 +12,11 @@ import java.util.Optional;
 /** Invitations of one organisation; or the one whose secret was presented. */
 @ApplicationScoped
 public class InvitationRepository extends TenantRepository<InvitationEntity> {
-    @Inject
-    EntityManager database;
+    private final EntityManager database;
+
+    InvitationRepository(EntityManager database) {
+        this.database = database;
+    }
 
     /** The row, locked until the transaction ends, or 404. */
     InvitationEntity locked(Scope scope, String id) {

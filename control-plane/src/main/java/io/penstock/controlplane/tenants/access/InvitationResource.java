@@ -14,7 +14,6 @@ import io.penstock.controlplane.platform.web.Self;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.access.PrincipalNames.PrincipalRef;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.validation.constraints.Email;
 import jakarta.validation.constraints.NotEmpty;
 import jakarta.validation.constraints.NotNull;
@@ -38,29 +37,33 @@ import java.time.Instant;
 @Produces("application/json")
 @RunOnVirtualThread
 public class InvitationResource {
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final InvitationRepository rows;
+    private final Invitations invitations;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Idempotency idempotency;
+    private final Clock clock;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    InvitationRepository rows;
-
-    @Inject
-    Invitations invitations;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    Idempotency idempotency;
-
-    @Inject
-    Clock clock;
+    InvitationResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            InvitationRepository rows,
+            Invitations invitations,
+            Paging paging,
+            Bodies bodies,
+            Idempotency idempotency,
+            Clock clock) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.rows = rows;
+        this.invitations = invitations;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.idempotency = idempotency;
+        this.clock = clock;
+    }
 
     /** An invitation as it is shown. */
     public record Invitation(

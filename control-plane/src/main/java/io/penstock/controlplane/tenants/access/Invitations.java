@@ -21,7 +21,6 @@ import io.penstock.controlplane.tenants.plan.Pool;
 import io.penstock.controlplane.tenants.plan.Room;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -38,53 +37,57 @@ public class Invitations {
     /** The first mail and five more. */
     static final int MAX_SENT = 6;
 
-    @Inject
-    Tenancy tenancy;
+    private final Tenancy tenancy;
+    private final InvitationRepository invitations;
+    private final OrganizationRepository organizations;
+    private final ProjectRepository projects;
+    private final RoleAssignmentRepository assignments;
+    private final RoleAssignments roles;
+    private final Members members;
+    private final PrincipalNames names;
+    private final InvitationMails mails;
+    private final Locator locator;
+    private final Background background;
+    private final Secrets secrets;
+    private final Audit audit;
+    private final Ids ids;
+    private final Clock clock;
+    private final Pool pool;
 
-    @Inject
-    InvitationRepository invitations;
-
-    @Inject
-    OrganizationRepository organizations;
-
-    @Inject
-    ProjectRepository projects;
-
-    @Inject
-    RoleAssignmentRepository assignments;
-
-    @Inject
-    RoleAssignments roles;
-
-    @Inject
-    Members members;
-
-    @Inject
-    PrincipalNames names;
-
-    @Inject
-    InvitationMails mails;
-
-    @Inject
-    Locator locator;
-
-    @Inject
-    Background background;
-
-    @Inject
-    Secrets secrets;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
-
-    @Inject
-    Pool pool;
+    Invitations(
+            Tenancy tenancy,
+            InvitationRepository invitations,
+            OrganizationRepository organizations,
+            ProjectRepository projects,
+            RoleAssignmentRepository assignments,
+            RoleAssignments roles,
+            Members members,
+            PrincipalNames names,
+            InvitationMails mails,
+            Locator locator,
+            Background background,
+            Secrets secrets,
+            Audit audit,
+            Ids ids,
+            Clock clock,
+            Pool pool) {
+        this.tenancy = tenancy;
+        this.invitations = invitations;
+        this.organizations = organizations;
+        this.projects = projects;
+        this.assignments = assignments;
+        this.roles = roles;
+        this.members = members;
+        this.names = names;
+        this.mails = mails;
+        this.locator = locator;
+        this.background = background;
+        this.secrets = secrets;
+        this.audit = audit;
+        this.ids = ids;
+        this.clock = clock;
+        this.pool = pool;
+    }
 
     /** A row and the mail that is to go out when its transaction has ended. */
     record Sent(InvitationEntity row, Runnable mail) {}

@@ -11,7 +11,6 @@ import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.validation.constraints.NotNull;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
@@ -31,26 +30,30 @@ import java.util.Map;
 @Produces("application/json")
 @RunOnVirtualThread
 public class MemberResource {
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final Members members;
+    private final RoleAssignments roles;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Audit audit;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    Members members;
-
-    @Inject
-    RoleAssignments roles;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    Audit audit;
+    MemberResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            Members members,
+            RoleAssignments roles,
+            Paging paging,
+            Bodies bodies,
+            Audit audit) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.members = members;
+        this.roles = roles;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.audit = audit;
+    }
 
     /** What may be changed. */
     public record MemberPatch(

@@ -7,7 +7,6 @@ import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Etags;
 import io.penstock.controlplane.platform.web.Shown;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.time.Instant;
@@ -18,20 +17,24 @@ import java.util.stream.Collectors;
 /** The people of an organisation. Every method runs in its caller's transaction. */
 @ApplicationScoped
 public class Members {
-    @Inject
-    EntityManager database;
+    private final EntityManager database;
+    private final RoleAssignmentRepository assignments;
+    private final RoleAssignments roles;
+    private final ApiTokens tokens;
+    private final Clock clock;
 
-    @Inject
-    RoleAssignmentRepository assignments;
-
-    @Inject
-    RoleAssignments roles;
-
-    @Inject
-    ApiTokens tokens;
-
-    @Inject
-    Clock clock;
+    Members(
+            EntityManager database,
+            RoleAssignmentRepository assignments,
+            RoleAssignments roles,
+            ApiTokens tokens,
+            Clock clock) {
+        this.database = database;
+        this.assignments = assignments;
+        this.roles = roles;
+        this.tokens = tokens;
+        this.clock = clock;
+    }
 
     /** A person as a member is shown. */
     public record Member(

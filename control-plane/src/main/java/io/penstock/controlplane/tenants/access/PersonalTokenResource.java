@@ -12,7 +12,6 @@ import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Self;
 import io.penstock.controlplane.tenants.org.Organizations;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -34,32 +33,36 @@ import java.util.stream.Collectors;
 @Produces("application/json")
 @RunOnVirtualThread
 public class PersonalTokenResource {
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final ApiTokenRepository rows;
+    private final ApiTokens tokens;
+    private final TokenViews views;
+    private final Organizations organizations;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Idempotency idempotency;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    ApiTokenRepository rows;
-
-    @Inject
-    ApiTokens tokens;
-
-    @Inject
-    TokenViews views;
-
-    @Inject
-    Organizations organizations;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    Idempotency idempotency;
+    PersonalTokenResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            ApiTokenRepository rows,
+            ApiTokens tokens,
+            TokenViews views,
+            Organizations organizations,
+            Paging paging,
+            Bodies bodies,
+            Idempotency idempotency) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.rows = rows;
+        this.tokens = tokens;
+        this.views = views;
+        this.organizations = organizations;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.idempotency = idempotency;
+    }
 
     @GET
     @Self(sso = true)

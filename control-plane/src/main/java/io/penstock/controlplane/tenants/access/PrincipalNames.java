@@ -2,7 +2,6 @@ package io.penstock.controlplane.tenants.access;
 
 import io.penstock.controlplane.platform.tenancy.Scope;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.util.Collection;
 import java.util.HashMap;
@@ -13,8 +12,11 @@ import java.util.Optional;
 /** What people and service accounts of an organisation are called. Runs in its caller's transaction. */
 @ApplicationScoped
 public class PrincipalNames {
-    @Inject
-    EntityManager database;
+    private final EntityManager database;
+
+    PrincipalNames(EntityManager database) {
+        this.database = database;
+    }
 
     /** A person or service account as lists show it. */
     public record PrincipalRef(String kind, String id, String name) {}

@@ -14,7 +14,6 @@ import io.penstock.controlplane.platform.web.Self;
 import io.penstock.controlplane.tenants.access.PrincipalNames.PrincipalRef;
 import io.penstock.controlplane.tenants.org.Organizations;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -32,20 +31,24 @@ import java.util.TreeMap;
 @Produces("application/json")
 @RunOnVirtualThread
 public class PrincipalResource {
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final Organizations organizations;
+    private final RoleAssignmentRepository assignments;
+    private final PrincipalNames names;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    Organizations organizations;
-
-    @Inject
-    RoleAssignmentRepository assignments;
-
-    @Inject
-    PrincipalNames names;
+    PrincipalResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            Organizations organizations,
+            RoleAssignmentRepository assignments,
+            PrincipalNames names) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.organizations = organizations;
+        this.assignments = assignments;
+        this.names = names;
+    }
 
     /** The token of the call. */
     public record PrincipalToken(

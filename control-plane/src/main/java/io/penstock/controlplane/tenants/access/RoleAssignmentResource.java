@@ -18,7 +18,6 @@ import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.access.PrincipalNames.PrincipalRef;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Size;
 import jakarta.ws.rs.Consumes;
@@ -44,35 +43,39 @@ import java.util.Set;
 @Produces("application/json")
 @RunOnVirtualThread
 public class RoleAssignmentResource {
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final RoleAssignmentRepository rows;
+    private final RoleAssignments roles;
+    private final ServiceAccountRepository serviceAccounts;
+    private final ProjectRepository projects;
+    private final PrincipalNames names;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Idempotency idempotency;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    RoleAssignmentRepository rows;
-
-    @Inject
-    RoleAssignments roles;
-
-    @Inject
-    ServiceAccountRepository serviceAccounts;
-
-    @Inject
-    ProjectRepository projects;
-
-    @Inject
-    PrincipalNames names;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    Idempotency idempotency;
+    RoleAssignmentResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            RoleAssignmentRepository rows,
+            RoleAssignments roles,
+            ServiceAccountRepository serviceAccounts,
+            ProjectRepository projects,
+            PrincipalNames names,
+            Paging paging,
+            Bodies bodies,
+            Idempotency idempotency) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.rows = rows;
+        this.roles = roles;
+        this.serviceAccounts = serviceAccounts;
+        this.projects = projects;
+        this.names = names;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.idempotency = idempotency;
+    }
 
     /** An assignment as it is shown. */
     public record RoleAssignment(

@@ -11,7 +11,6 @@ import io.penstock.controlplane.platform.tenancy.Role;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Ids;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.util.LinkedHashMap;
@@ -24,26 +23,30 @@ import java.util.Map;
  */
 @ApplicationScoped
 public class RoleAssignments {
-    @Inject
-    RoleAssignmentRepository rows;
+    private final RoleAssignmentRepository rows;
+    private final EntityManager database;
+    private final Locator locator;
+    private final Audit audit;
+    private final PrincipalNames names;
+    private final Ids ids;
+    private final Clock clock;
 
-    @Inject
-    EntityManager database;
-
-    @Inject
-    Locator locator;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    PrincipalNames names;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
+    RoleAssignments(
+            RoleAssignmentRepository rows,
+            EntityManager database,
+            Locator locator,
+            Audit audit,
+            PrincipalNames names,
+            Ids ids,
+            Clock clock) {
+        this.rows = rows;
+        this.database = database;
+        this.locator = locator;
+        this.audit = audit;
+        this.names = names;
+        this.ids = ids;
+        this.clock = clock;
+    }
 
     /** Refuses with 403 unless the caller may give, or take, this role there. */
     public void requireMayGive(Scope scope, Role role, String projectId) {

@@ -19,7 +19,6 @@ import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Size;
@@ -47,47 +46,51 @@ import java.util.Set;
 @Produces("application/json")
 @RunOnVirtualThread
 public class ServiceAccountResource {
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final ServiceAccountRepository rows;
+    private final ProjectRepository projects;
+    private final ApiTokenRepository tokens;
+    private final RoleAssignmentRepository assignments;
+    private final RoleAssignments roles;
+    private final Locator locator;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Idempotency idempotency;
+    private final Audit audit;
+    private final Ids ids;
+    private final Clock clock;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    ServiceAccountRepository rows;
-
-    @Inject
-    ProjectRepository projects;
-
-    @Inject
-    ApiTokenRepository tokens;
-
-    @Inject
-    RoleAssignmentRepository assignments;
-
-    @Inject
-    RoleAssignments roles;
-
-    @Inject
-    Locator locator;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    Idempotency idempotency;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
+    ServiceAccountResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            ServiceAccountRepository rows,
+            ProjectRepository projects,
+            ApiTokenRepository tokens,
+            RoleAssignmentRepository assignments,
+            RoleAssignments roles,
+            Locator locator,
+            Paging paging,
+            Bodies bodies,
+            Idempotency idempotency,
+            Audit audit,
+            Ids ids,
+            Clock clock) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.rows = rows;
+        this.projects = projects;
+        this.tokens = tokens;
+        this.assignments = assignments;
+        this.roles = roles;
+        this.locator = locator;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.idempotency = idempotency;
+        this.audit = audit;
+        this.ids = ids;
+        this.clock = clock;
+    }
 
     /** A service account as it is shown. */
     public record ServiceAccount(

@@ -14,7 +14,6 @@ import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -36,38 +35,42 @@ import java.util.List;
 @Produces("application/json")
 @RunOnVirtualThread
 public class TokenResource {
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final ServiceAccountRepository serviceAccounts;
+    private final ApiTokenRepository rows;
+    private final ApiTokens tokens;
+    private final TokenViews views;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Idempotency idempotency;
+    private final Audit audit;
+    private final Clock clock;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    ServiceAccountRepository serviceAccounts;
-
-    @Inject
-    ApiTokenRepository rows;
-
-    @Inject
-    ApiTokens tokens;
-
-    @Inject
-    TokenViews views;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    Idempotency idempotency;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    Clock clock;
+    TokenResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            ServiceAccountRepository serviceAccounts,
+            ApiTokenRepository rows,
+            ApiTokens tokens,
+            TokenViews views,
+            Paging paging,
+            Bodies bodies,
+            Idempotency idempotency,
+            Audit audit,
+            Clock clock) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.serviceAccounts = serviceAccounts;
+        this.rows = rows;
+        this.tokens = tokens;
+        this.views = views;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.idempotency = idempotency;
+        this.audit = audit;
+        this.clock = clock;
+    }
 
     @GET
     @Requires(Permission.SERVICE_ACCOUNTS_READ)

@@ -6,7 +6,6 @@ import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.access.PrincipalNames.PrincipalRef;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -17,14 +16,15 @@ import java.util.Map;
 public class TokenViews {
     private static final String DELIVERED = "secret_already_delivered";
 
-    @Inject
-    ApiTokenRepository tokens;
+    private final ApiTokenRepository tokens;
+    private final PrincipalNames names;
+    private final Clock clock;
 
-    @Inject
-    PrincipalNames names;
-
-    @Inject
-    Clock clock;
+    TokenViews(ApiTokenRepository tokens, PrincipalNames names, Clock clock) {
+        this.tokens = tokens;
+        this.names = names;
+        this.clock = clock;
+    }
 
     /** A token's metadata. */
     public record ApiToken(

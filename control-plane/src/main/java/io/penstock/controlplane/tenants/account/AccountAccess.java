@@ -7,20 +7,20 @@ import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.util.function.BiFunction;
 
 /** The check before anything is asked of the broker for an account. */
 @ApplicationScoped
 public class AccountAccess {
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final AccountRepository accounts;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    AccountRepository accounts;
+    AccountAccess(RequestInfo request, Tenancy tenancy, AccountRepository accounts) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.accounts = accounts;
+    }
 
     /** 404 for a foreign account, 403 without the right or, for changes, when the account is suspended. */
     public Scope require(String accountId, Permission permission) {

@@ -9,7 +9,6 @@ import io.penstock.controlplane.tenants.plan.Amounts;
 import io.penstock.controlplane.tenants.plan.Limit;
 import io.penstock.controlplane.tenants.plan.Room;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,11 +18,13 @@ import java.util.function.ToLongFunction;
 /** What is in use in an account now, asked of the broker before a change, and whether new limits leave room for it. */
 @ApplicationScoped
 public class AccountUse {
-    @Inject
-    JetStream jetStream;
+    private final JetStream jetStream;
+    private final Broker broker;
 
-    @Inject
-    Broker broker;
+    AccountUse(JetStream jetStream, Broker broker) {
+        this.jetStream = jetStream;
+        this.broker = broker;
+    }
 
     /** Use of one kind of streams, for one replica. A stream has "taken" what it stores or what it reserves, whichever is more. */
     record Part(

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.tenants.group.PermissionSet;
-import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.List;
 
@@ -14,11 +13,13 @@ import java.util.List;
 public class AccountViews {
     private static final TypeReference<List<SubjectMapping>> MAPPINGS = new TypeReference<>() {};
 
-    @Inject
-    ObjectMapper json;
+    private final ObjectMapper json;
+    private final AccountRegions regions;
 
-    @Inject
-    AccountRegions regions;
+    AccountViews(ObjectMapper json, AccountRegions regions) {
+        this.json = json;
+        this.regions = regions;
+    }
 
     /** The names of the open regions, the home first. */
     public List<String> regions(AccountEntity row) {

@@ -12,7 +12,6 @@ import io.penstock.controlplane.tenants.group.ScopeTemplate;
 import io.penstock.controlplane.tenants.plan.Pool;
 import io.penstock.controlplane.tenants.plan.Room;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
@@ -24,38 +23,42 @@ public class Accounts {
     /** Name of the group that comes with an account. */
     public static final String DEFAULT_GROUP = "default";
 
-    @Inject
-    AccountRepository accounts;
+    private final AccountRepository accounts;
+    private final GroupRepository groups;
+    private final SyncQueue queue;
+    private final Locator locator;
+    private final Audit audit;
+    private final ObjectMapper json;
+    private final Ids ids;
+    private final Clock clock;
+    private final Pool pool;
+    private final AccountPool shares;
+    private final AccountRegions regions;
 
-    @Inject
-    GroupRepository groups;
-
-    @Inject
-    SyncQueue queue;
-
-    @Inject
-    Locator locator;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    ObjectMapper json;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
-
-    @Inject
-    Pool pool;
-
-    @Inject
-    AccountPool shares;
-
-    @Inject
-    AccountRegions regions;
+    Accounts(
+            AccountRepository accounts,
+            GroupRepository groups,
+            SyncQueue queue,
+            Locator locator,
+            Audit audit,
+            ObjectMapper json,
+            Ids ids,
+            Clock clock,
+            Pool pool,
+            AccountPool shares,
+            AccountRegions regions) {
+        this.accounts = accounts;
+        this.groups = groups;
+        this.queue = queue;
+        this.locator = locator;
+        this.audit = audit;
+        this.json = json;
+        this.ids = ids;
+        this.clock = clock;
+        this.pool = pool;
+        this.shares = shares;
+        this.regions = regions;
+    }
 
     public AccountEntity create(Scope scope, String projectId, String id, String name) {
         return create(scope, projectId, id, name, (row, defaults) -> {});

@@ -1,7 +1,6 @@
 package io.penstock.controlplane.tenants.account;
 
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.Query;
 import java.time.Clock;
@@ -17,11 +16,13 @@ public class SyncQueue {
     /** A task taken by a process that died comes back after this time. */
     private static final Duration LEASE = Duration.ofSeconds(60);
 
-    @Inject
-    EntityManager database;
+    private final EntityManager database;
+    private final Clock clock;
 
-    @Inject
-    Clock clock;
+    SyncQueue(EntityManager database, Clock clock) {
+        this.database = database;
+        this.clock = clock;
+    }
 
     /** A task to work on. `dueAt` tells whether another change came meanwhile. */
     public record Task(String accountId, String orgId, int attempts, Instant dueAt) {}

@@ -8,7 +8,6 @@ import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -21,23 +20,27 @@ import jakarta.ws.rs.core.UriInfo;
 @Produces("application/json")
 @RunOnVirtualThread
 public class OperationResource {
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final AccountRepository accounts;
+    private final OperationRepository repository;
+    private final Operations operations;
+    private final Paging paging;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    AccountRepository accounts;
-
-    @Inject
-    OperationRepository repository;
-
-    @Inject
-    Operations operations;
-
-    @Inject
-    Paging paging;
+    OperationResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            AccountRepository accounts,
+            OperationRepository repository,
+            Operations operations,
+            Paging paging) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.accounts = accounts;
+        this.repository = repository;
+        this.operations = operations;
+        this.paging = paging;
+    }
 
     @GET
     @Requires(Permission.ACCOUNTS_READ)

@@ -9,7 +9,6 @@ import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -23,23 +22,27 @@ import java.util.List;
 public class Operations {
     private static final TypeReference<List<Step>> STEPS = new TypeReference<>() {};
 
-    @Inject
-    OperationRepository operations;
+    private final OperationRepository operations;
+    private final AccountRepository accounts;
+    private final Locator locator;
+    private final ObjectMapper json;
+    private final Ids ids;
+    private final Clock clock;
 
-    @Inject
-    AccountRepository accounts;
-
-    @Inject
-    Locator locator;
-
-    @Inject
-    ObjectMapper json;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
+    Operations(
+            OperationRepository operations,
+            AccountRepository accounts,
+            Locator locator,
+            ObjectMapper json,
+            Ids ids,
+            Clock clock) {
+        this.operations = operations;
+        this.accounts = accounts;
+        this.locator = locator;
+        this.json = json;
+        this.ids = ids;
+        this.clock = clock;
+    }
 
     /** A step; `error` says why it waits. */
     public record Step(String name, String state, String error) {}

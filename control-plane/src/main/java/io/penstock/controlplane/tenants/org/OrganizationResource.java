@@ -14,7 +14,6 @@ import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Self;
 import io.penstock.controlplane.platform.web.Shown;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Size;
 import jakarta.ws.rs.Consumes;
@@ -39,35 +38,39 @@ import java.util.Optional;
 @Produces("application/json")
 @RunOnVirtualThread
 public class OrganizationResource {
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final Organizations organizations;
+    private final OrganizationRepository repository;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Audit audit;
+    private final Idempotency idempotency;
+    private final OrganizationStarter starter;
+    private final Clock clock;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    Organizations organizations;
-
-    @Inject
-    OrganizationRepository repository;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    Idempotency idempotency;
-
-    @Inject
-    OrganizationStarter starter;
-
-    @Inject
-    Clock clock;
+    OrganizationResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            Organizations organizations,
+            OrganizationRepository repository,
+            Paging paging,
+            Bodies bodies,
+            Audit audit,
+            Idempotency idempotency,
+            OrganizationStarter starter,
+            Clock clock) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.organizations = organizations;
+        this.repository = repository;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.audit = audit;
+        this.idempotency = idempotency;
+        this.starter = starter;
+        this.clock = clock;
+    }
 
     /** An organisation as it is shown. */
     public record Organization(

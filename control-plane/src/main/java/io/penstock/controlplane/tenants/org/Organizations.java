@@ -5,7 +5,6 @@ import io.penstock.controlplane.platform.tenancy.Role;
 import io.penstock.controlplane.platform.tenancy.SignInRules;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,11 +13,13 @@ import java.util.Map;
 /** Which organisations a person or service account belongs to. */
 @ApplicationScoped
 public class Organizations {
-    @Inject
-    Tenancy tenancy;
+    private final Tenancy tenancy;
+    private final EntityManager database;
 
-    @Inject
-    EntityManager database;
+    Organizations(Tenancy tenancy, EntityManager database) {
+        this.tenancy = tenancy;
+        this.database = database;
+    }
 
     /** An organisation and the strongest role in the whole of it; null when there are roles in projects only. `needs` is what the session lacks there, or null. */
     public record Membership(String id, String name, String role, String needs) {}

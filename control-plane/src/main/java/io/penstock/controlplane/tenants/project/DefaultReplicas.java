@@ -19,14 +19,19 @@ public class DefaultReplicas {
     private static final int MOST = 5;
 
     /** Of a production project; one a zone where there are three zones. */
-    @ConfigProperty(name = "penstock.streams.production-replicas", defaultValue = "3")
-    int production;
+    private final int production;
 
-    @ConfigProperty(name = "penstock.streams.max-replicas")
-    OptionalInt most;
+    private final OptionalInt most;
+    private final OptionalInt signupMinimum;
 
-    @ConfigProperty(name = "penstock.streams.signup-min-replicas")
-    OptionalInt signupMinimum;
+    DefaultReplicas(
+            @ConfigProperty(name = "penstock.streams.production-replicas", defaultValue = "3") int production,
+            @ConfigProperty(name = "penstock.streams.max-replicas") OptionalInt most,
+            @ConfigProperty(name = "penstock.streams.signup-min-replicas") OptionalInt signupMinimum) {
+        this.production = production;
+        this.most = most;
+        this.signupMinimum = signupMinimum;
+    }
 
     public int of(ProjectEntity project) {
         return Math.max(project.minReplicas, project.isProduction() ? production : 1);

@@ -8,7 +8,6 @@ import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.tenants.plan.Limit;
 import io.penstock.controlplane.tenants.plan.Pool;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -19,11 +18,13 @@ import java.util.Set;
 /** Projects of one organisation. */
 @ApplicationScoped
 public class ProjectRepository extends TenantRepository<ProjectEntity> {
-    @Inject
-    Locator locator;
+    private final Locator locator;
+    private final Pool pool;
 
-    @Inject
-    Pool pool;
+    ProjectRepository(Locator locator, Pool pool) {
+        this.locator = locator;
+        this.pool = pool;
+    }
 
     public ProjectEntity create(Scope scope, String id, String name, Instant now) {
         pool.room(scope).requireOneMore(Limit.PROJECTS);

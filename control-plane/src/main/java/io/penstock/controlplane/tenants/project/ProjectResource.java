@@ -25,7 +25,6 @@ import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.SyncQueue;
 import io.penstock.controlplane.tenants.plan.Pool;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.inject.Inject;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Size;
@@ -58,53 +57,57 @@ public class ProjectResource {
     private static final String ENVIRONMENT = "development|production";
     private static final String ENVIRONMENT_RULE = "development or production";
 
-    @Inject
-    RequestInfo request;
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final ProjectRepository projects;
+    private final AccountRepository accounts;
+    private final DefaultReplicas replicas;
+    private final SyncQueue queue;
+    private final Locator locator;
+    private final Commands commands;
+    private final DryRuns dryRuns;
+    private final Paging paging;
+    private final Bodies bodies;
+    private final Idempotency idempotency;
+    private final Audit audit;
+    private final Ids ids;
+    private final Clock clock;
+    private final Pool pool;
 
-    @Inject
-    Tenancy tenancy;
-
-    @Inject
-    ProjectRepository projects;
-
-    @Inject
-    AccountRepository accounts;
-
-    @Inject
-    DefaultReplicas replicas;
-
-    @Inject
-    SyncQueue queue;
-
-    @Inject
-    Locator locator;
-
-    @Inject
-    Commands commands;
-
-    @Inject
-    DryRuns dryRuns;
-
-    @Inject
-    Paging paging;
-
-    @Inject
-    Bodies bodies;
-
-    @Inject
-    Idempotency idempotency;
-
-    @Inject
-    Audit audit;
-
-    @Inject
-    Ids ids;
-
-    @Inject
-    Clock clock;
-
-    @Inject
-    Pool pool;
+    ProjectResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            ProjectRepository projects,
+            AccountRepository accounts,
+            DefaultReplicas replicas,
+            SyncQueue queue,
+            Locator locator,
+            Commands commands,
+            DryRuns dryRuns,
+            Paging paging,
+            Bodies bodies,
+            Idempotency idempotency,
+            Audit audit,
+            Ids ids,
+            Clock clock,
+            Pool pool) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.projects = projects;
+        this.accounts = accounts;
+        this.replicas = replicas;
+        this.queue = queue;
+        this.locator = locator;
+        this.commands = commands;
+        this.dryRuns = dryRuns;
+        this.paging = paging;
+        this.bodies = bodies;
+        this.idempotency = idempotency;
+        this.audit = audit;
+        this.ids = ids;
+        this.clock = clock;
+        this.pool = pool;
+    }
 
     /** A project as it is shown. */
     public record Project(

@@ -108,14 +108,14 @@ class NatsBrokerTest {
 
     @SuppressWarnings("UnnecessaryAssignment") // No container injects here: it would give this clock to everybody.
     private static NatsBroker broker(String url, Clock clock, AtomicInteger issued) {
-        NatsBroker broker = new NatsBroker();
-        broker.clock = clock;
-        broker.ids = new Ids(broker.clock);
-        broker.accountService = new TestingAccountService();
-        broker.addresses = account -> List.of(url);
+        NatsBroker broker = new NatsBroker(
+                new TestingAccountService(),
+                new Ids(Clock.systemUTC()),
+                clock,
+                account -> List.of(url),
+                OutgoingTls.of(Optional.empty()),
+                account -> issued.incrementAndGet() > 0);
         // It is asked before each credential.
-        broker.firstSync = account -> issued.incrementAndGet() > 0;
-        broker.tls = OutgoingTls.of(Optional.empty());
         // A node without accounts has no management connections.
         broker.inboxPrefix = "_INBOX.";
         return broker;

@@ -10,10 +10,7 @@ class DefaultReplicasTest {
     @ParameterizedTest
     @CsvSource({"1, 1", "2, 1", "3, 3", "5, 3"})
     void signUpAsksForThreeReplicasWhereThereAreThreeZones(int zones, int minimum) {
-        DefaultReplicas replicas = new DefaultReplicas();
-        replicas.production = zones;
-        replicas.most = OptionalInt.empty();
-        replicas.signupMinimum = OptionalInt.empty();
+        DefaultReplicas replicas = new DefaultReplicas(zones, OptionalInt.empty(), OptionalInt.empty());
         assertThat(replicas.signupMinimum()).isEqualTo(minimum);
     }
 }
