@@ -112,7 +112,7 @@ final class CatchUpCommand implements Callable<Integer> {
             long begin = System.nanoTime();
             follower.start();
             awaitCurrent(side, leader, follower);
-            while (kind == Case.REPAIR && !Files.readString(follower.log()).contains("is whole again")) {
+            while (kind == Case.REPAIR && !Files.readString(follower.log()).contains("is repaired;")) {
                 pause(begin, follower);
             }
             double seconds = (System.nanoTime() - begin) / 1e9;

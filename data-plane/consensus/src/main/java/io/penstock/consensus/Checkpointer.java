@@ -293,7 +293,7 @@ public final class Checkpointer implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("the loop does not answer; the checkpointer is left behind");
+            LOG.warn("the event loop did not respond; closing without waiting for the checkpointer");
         }
     }
 }

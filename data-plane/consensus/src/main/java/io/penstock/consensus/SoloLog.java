@@ -103,8 +103,7 @@ public final class SoloLog implements ReplicatedLog {
         replay(appliedIndex);
         if (group.lastIndex() < floorIndex) {
             LOG.warn(
-                    "the journal ends at entry {} but checkpoints contain entry {}: it was lost or moved away; going on"
-                            + " from the checkpoints",
+                    "the journal ends at entry {} but checkpoints contain entry {}: it was lost or moved away; recovering" + " from the checkpoints",
                     group.lastIndex(),
                     floorIndex);
             group.reset(floorIndex + 1);
@@ -256,7 +255,7 @@ public final class SoloLog implements ReplicatedLog {
             scheduleProbe();
             return;
         }
-        LOG.info("the disk takes entries again");
+        LOG.info("journal writes succeed again");
         term++;
         become(Role.LEADER);
     }

@@ -364,7 +364,7 @@ public final class JetStream implements AutoCloseable {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn(
-                    "the logs did not take within {} s what consumers did last: it may be delivered again",
+                    "the latest consumer state was not committed within {} s: messages may be redelivered",
                     SETTLE_SECONDS);
         }
     }

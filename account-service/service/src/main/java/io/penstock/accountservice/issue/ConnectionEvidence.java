@@ -120,7 +120,7 @@ public class ConnectionEvidence {
         try {
             QuarkusTransaction.requiringNew().run(() -> batch.forEach(this::write));
         } catch (RuntimeException e) {
-            LOG.warnf("%d connection events could not be noted: %s", batch.size(), e.getMessage());
+            LOG.warnf("%d connection events could not be stored: %s", batch.size(), e.getMessage());
         }
     }
 

@@ -83,7 +83,7 @@ public final class SystemConnection implements NodeClaims {
                 }
             } catch (IOException | RuntimeException e) {
                 if (!complained) {
-                    LOG.warnf("no node reachable at %s, trying on: %s", target.urls(), e.getMessage());
+                    LOG.warnf("no node reachable at %s, retrying: %s", target.urls(), e.getMessage());
                     complained = true;
                 }
             } catch (InterruptedException e) {
@@ -142,7 +142,7 @@ public final class SystemConnection implements NodeClaims {
                 refreshNodes();
                 onConnected.run();
             } catch (RuntimeException e) {
-                LOG.warnf("after connecting: %s", e.getMessage());
+                LOG.warnf("a task failed after connecting to a node: %s", e.getMessage());
             }
         });
     }

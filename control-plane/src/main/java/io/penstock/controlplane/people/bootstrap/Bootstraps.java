@@ -227,7 +227,7 @@ public class Bootstraps implements OrganizationStarter {
                     return;
                 }
             } catch (RuntimeException failed) {
-                LOG.errorf(failed, "set-up of %s stops at %s", saga.orgId, step.code());
+                LOG.errorf(failed, "set-up of %s failed at step %s", saga.orgId, step.code());
                 String code = failed instanceof ProblemException problem
                         ? problem.code().code()
                         : "unavailable";

@@ -39,7 +39,7 @@ public class AccountTouch {
             try {
                 tenancy.runAs(importer.orgId(), scope -> touch(importer.orgId(), importer.accountId()));
             } catch (RuntimeException failed) {
-                LOG.warnf("account %s keeps imports that stopped: %s", importer.accountId(), failed.toString());
+                LOG.warnf("the claims of account %s still contain ended imports, because their update failed: %s", importer.accountId(), failed.toString());
             }
         }
     }

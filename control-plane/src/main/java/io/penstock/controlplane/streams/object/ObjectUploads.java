@@ -231,7 +231,7 @@ class ObjectUploads implements DueHandler {
             return true;
         } catch (ProblemException failed) {
             LOG.warnf(
-                    "chunks %s of %s are left for later: %s", chunks.subject(), chunks.account(), failed.getMessage());
+                    "chunks %s of %s could not be deleted, will retry: %s", chunks.subject(), chunks.account(), failed.getMessage());
             return false;
         }
     }

@@ -454,7 +454,7 @@ public final class Mesh implements ClusterView, ClusterInterest, ClusterLinks {
             }
         } catch (IllegalArgumentException e) {
             LOG.warn(
-                    "another node tells of {} with an address that cannot be read: {}",
+                    "another node announced {} with an invalid address: {}",
                     said.node().name(),
                     e);
         }

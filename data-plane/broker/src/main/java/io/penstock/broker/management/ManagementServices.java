@@ -148,7 +148,7 @@ public final class ManagementServices {
                     answers.to(about, operation, Reader.MAPPER.readTree(body)).toString();
             publish(in, reply, null, answer.getBytes(StandardCharsets.UTF_8));
         } catch (IOException | RuntimeException e) {
-            LOG.warn("the control plane's question {} about account {} failed", operation, about, e);
+            LOG.warn("the control plane's request {} for account {} failed", operation, about, e);
         }
     }
 

@@ -220,7 +220,7 @@ final class ClaimsSync implements ClusterView.Listener {
                 LOG.info("JWT of account {} taken from another node", account);
             }
         } catch (ClaimsException | IOException | NumberFormatException e) {
-            LOG.warn("what another node holds of account {} cannot be used: {}", account, e.getMessage());
+            LOG.warn("another node's copy of account {} is unusable: {}", account, e.getMessage());
         }
     }
 }

@@ -300,7 +300,7 @@ public final class TcpPeerLinks implements PeerLinks {
     }
 
     void tellRefused(String peer) {
-        LOG.info("nobody listens where {} did: its process is gone", peer);
+        LOG.info("{} refuses connections, so its process is considered stopped", peer);
         tell(listener -> listener.refused(peer));
     }
 

@@ -171,7 +171,7 @@ public final class RaftNode implements RaftEngine {
                 options.disk().delete(context.votePath(row));
             }
         } catch (IOException e) {
-            LOG.warn("the mark of group {} is left behind: {}", group, e.getMessage());
+            LOG.warn("cannot delete the snapshot metadata or vote file of group {}: {}", group, e.getMessage());
         }
     }
 
@@ -225,7 +225,7 @@ public final class RaftNode implements RaftEngine {
                             options.journal().group(table.find(name).number()).force());
             table.unforced(false);
         } catch (StorageException e) {
-            LOG.warn("the logs could not be forced; the next start is as after a crash: {}", e.getMessage());
+            LOG.warn("the logs could not be synced; the next start runs crash recovery: {}", e.getMessage());
         }
     }
 
@@ -235,7 +235,7 @@ public final class RaftNode implements RaftEngine {
             try {
                 group.endpoint().tick(System.nanoTime());
             } catch (RuntimeException e) {
-                LOG.error("group {}: its leader is not watched this time", group.name(), e);
+                LOG.error("group {}: the check of the leader's heartbeat failed", group.name(), e);
             }
         }
     }

@@ -67,7 +67,7 @@ public final class Controller {
     private void markRejoining(String group, String node) {
         GroupEntry entry = machine.state().group(group);
         if (machine.leading() && entry != null && !entry.rejoining().contains(node)) {
-            LOG.info("{} has lost group {}: it learns before it votes", node, group);
+            LOG.info("{} has lost its data of group {}: it rejoins as a learner", node, group);
             record(new MetaRecord.Forgot(group, node));
         }
     }
@@ -166,7 +166,7 @@ public final class Controller {
             if (!next.target().equals(group.target())
                     && !next.target().isEmpty()
                     && (gone || next.target().size() >= group.target().size())) {
-                LOG.info("group {} goes from {} to {}", group.name(), group.target(), next.target());
+                LOG.info("group {}: changing replicas from {} to {}", group.name(), group.target(), next.target());
                 propose(List.of(next));
                 return;
             }

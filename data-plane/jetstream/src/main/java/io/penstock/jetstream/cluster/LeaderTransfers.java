@@ -53,7 +53,7 @@ public final class LeaderTransfers {
         if (next == null) {
             return;
         }
-        LOG.info("group {}: {} is to lead instead of {}", next.group(), next.to(), next.from());
+        LOG.info("group {}: transferring leadership to {} from {}", next.group(), next.to(), next.from());
         transferring = true;
         // The pause lets the statuses show the new leader.
         rpc.ask(
@@ -83,7 +83,7 @@ public final class LeaderTransfers {
         if (group != null && group.log().role() == Role.LEADER) {
             group.change(log -> log.transferLeadership(node), loop, failure -> {
                 if (failure != null) {
-                    LOG.info("group {}: {} does not take over: {}", name, node, failure.getMessage());
+                    LOG.info("group {}: the leader transfer to {} failed: {}", name, node, failure.getMessage());
                 }
             });
         }

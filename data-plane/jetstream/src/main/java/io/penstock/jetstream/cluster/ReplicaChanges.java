@@ -93,7 +93,7 @@ public final class ReplicaChanges {
         if (!able.isEmpty() && !changing.contains(group.name())) {
             // A node that lost its disk may not lead yet, so each attempt asks another.
             String next = able.get(handOvers++ % able.size());
-            change(group, "is handed over to " + next + ", this node was removed", log -> log.transferLeadership(next));
+            change(group, "transferring leadership from this removed node to " + next, log -> log.transferLeadership(next));
         }
     }
 
@@ -106,11 +106,11 @@ public final class ReplicaChanges {
             case ReplicaReconciler.Step.None _ -> {}
             case ReplicaReconciler.Step.Add(String node) -> addLearner(group, node);
             case ReplicaReconciler.Step.Promote(String node) ->
-                change(group, "lets " + node + " vote", log -> log.promote(node));
+                change(group, "promoting " + node + " to voter", log -> log.promote(node));
             case ReplicaReconciler.Step.Remove(String node) ->
-                change(group, "lets " + node + " go", log -> log.removeReplica(node));
+                change(group, "removing replica " + node, log -> log.removeReplica(node));
             case ReplicaReconciler.Step.HandOver(String node) ->
-                change(group, "is handed over to " + node, log -> log.transferLeadership(node));
+                change(group, "transferring leadership to " + node, log -> log.transferLeadership(node));
             case ReplicaReconciler.Step.Clear(String node) ->
                 rpc.tell(machine.leader(), new PeerRequest.Cleared(group.name(), node));
         }
@@ -125,18 +125,18 @@ public final class ReplicaChanges {
             changing.remove(group.name());
             boolean open = reply != null && !Boolean.FALSE.equals(reply.open());
             if ((open || group.name().equals(MetaMachine.GROUP)) && group.log().role() == Role.LEADER) {
-                change(group, "takes up " + node, log -> log.addLearner(node));
+                change(group, "adding learner " + node, log -> log.addLearner(node));
             }
         });
     }
 
     private void change(LocalGroup group, String what, Function<RaftGroup, CompletionStage<Void>> change) {
         changing.add(group.name());
-        LOG.info("group {} {}", group.name(), what);
+        LOG.info("group {}: {}", group.name(), what);
         group.change(change, loop, failure -> {
             changing.remove(group.name());
             if (failure != null) {
-                LOG.info("group {} {}: not this time: {}", group.name(), what, failure.getMessage());
+                LOG.info("group {}: {} failed: {}", group.name(), what, failure.getMessage());
             }
         });
     }

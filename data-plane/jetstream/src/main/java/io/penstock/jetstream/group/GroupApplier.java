@@ -170,9 +170,9 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
     public void failed(Object attachment, Throwable cause) {
         boolean proposed = !(cause instanceof NotProposedException);
         if (proposed) {
-            LOG.error("group {}: log entry has no outcome: {}", name(), cause.getMessage());
+            LOG.error("group {}: it is unknown whether a log entry was committed: {}", name(), cause.getMessage());
         } else {
-            LOG.info("group {}: a log entry was not taken: {}", name(), cause.getMessage());
+            LOG.info("group {}: a log entry was rejected: {}", name(), cause.getMessage());
         }
         if (attachment instanceof Batcher.Entry entry) {
             if (proposed) {
@@ -202,7 +202,7 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
                 if (replicated()) {
                     follow();
                 } else {
-                    LOG.warn("the log takes no entries: writes are refused, reads go on");
+                    LOG.warn("the log cannot be written: writes are refused, reads continue");
                 }
             }
             case FOLLOWER, LEARNER, STOPPED -> follow();

@@ -111,7 +111,7 @@ public final class HostedGroup {
         if (leading()) {
             throw new IllegalStateException("group " + name() + " is led here and needs no copy");
         }
-        LOG.info("group {}: goes on with a copy from another replica", name());
+        LOG.info("group {}: replacing its streams with the fetched snapshot", name());
         repairs.beforeSnapshot();
         closeStreams();
         comparison.forget();

@@ -74,7 +74,7 @@ final class Importer implements LeaderTask {
     public void start() {
         life.transitionTo(State.COPYING);
         LOG.info(
-                "stream {}/{} comes from group {} to {}",
+                "importing stream {}/{} from group {} into {}",
                 assignment.account(),
                 assignment.stream(),
                 assignment.group(),

@@ -215,7 +215,7 @@ public final class ClusterNode implements ClusterMember {
         try {
             step(ticks % STATUS_TICKS == 0);
         } catch (RuntimeException e) {
-            LOG.error("keeping the cluster in order failed, it is tried again", e);
+            LOG.error("periodic cluster maintenance failed, will retry", e);
         }
         ticks++;
         loop.schedule(TICK_NANOS, this::tick);

@@ -71,7 +71,7 @@ public final class DiskRoom implements DiskSpace {
         if (!full && now < reserve) {
             full = true;
             LOG.error(
-                    "{} bytes are free on the disk of {} and {} are kept: messages to streams in files are refused",
+                    "{} bytes are free on the disk of {}, whose reserve is {} bytes: publishes to file streams are " + "refused",
                     now,
                     directory,
                     reserve);
@@ -86,7 +86,7 @@ public final class DiskRoom implements DiskSpace {
         if (!behind && journalBytes > journalLimit) {
             behind = true;
             LOG.warn(
-                    "checkpoints lag behind: {} bytes of the journal are needed, {} may be; publishers wait",
+                    "checkpoints lag behind: {} bytes of the journal are needed, and the limit is {}; publishers wait",
                     journalBytes,
                     journalLimit);
             hurry.run();

@@ -105,10 +105,7 @@ public final class NodeJournal {
             forget(place);
             aside.move(journal(), place);
             LOG.error(
-                    "ALARM: the journal of this node is damaged and was set aside in {}. Entries, terms and votes of all"
-                            + " groups of this node are forgotten with it: each group lets the node go, takes it in anew"
-                            + " and sends it what it lacks; until then it has no vote. Streams with one replica were not"
-                            + " on this node. Look for the cause in the disk; the folder can be removed at any time. {}",
+                    "ALARM: the journal of this node is damaged and was set aside in {}. The node has lost the entries, " + "terms and votes of all its groups. It rejoins each as a learner and votes once it has caught up. " + "Streams with one replica were not on this node. Check the disk; the folder can be removed at any " + "time. {}",
                     place,
                     damage.getMessage());
         } catch (IOException e) {
@@ -173,9 +170,7 @@ public final class NodeJournal {
             return;
         }
         LOG.error(
-                "ALARM: the journal in {} does not have what groups {} of this node have told it: it was lost or moved"
-                        + " away. Each group lets the node go, takes it in anew and sends it what it lacks; until then"
-                        + " it has no vote",
+                "ALARM: the journal in {} lacks the entries of groups {}: it was lost or moved away. The node rejoins" + " each as a learner and votes once it has caught up",
                 journal(),
                 forgotten);
         try {

@@ -152,7 +152,7 @@ public final class NodeStorage {
     private void look() {
         if (disk.look()) {
             if (disk.problem() == null) {
-                LOG.warn("the store directory is back: what was kept from it is written now");
+                LOG.warn("the store directory is available again: writes resume");
             } else {
                 LOG.error("nothing is stored any more: {}", disk.problem());
                 gone.run();
@@ -188,7 +188,7 @@ public final class NodeStorage {
                 LOG.warn("not every stream has a checkpoint: the next start applies more of the journal");
             }
         } catch (Exception e) {
-            LOG.warn("no checkpoint at the end, the next start applies more of the journal: {}", e.toString());
+            LOG.warn("the checkpoint at shutdown failed, so the next start replays more of the journal: {}", e.toString());
         }
         solos.forEach(solo -> solo.checkpointer().close());
     }

@@ -121,7 +121,7 @@ public final class PlacementGroups implements GroupHosting {
         damage.of(hosted);
         stores.chunkManifestsWhen(host::mayChunkManifests);
         groups.put(group, new Open(log, stores, checkpointer));
-        LOG.info("takes part in group {}", group);
+        LOG.info("opening a replica of group {}", group);
         hosted.start();
         return !lost;
     }
@@ -145,7 +145,7 @@ public final class PlacementGroups implements GroupHosting {
         if (open == null) {
             return;
         }
-        LOG.info("leaves group {}", group);
+        LOG.info("removing this node's replica of group {}", group);
         host.close(group);
         raft.remove(group);
         open.stores.close();

@@ -85,7 +85,7 @@ public final class Scrubber {
         if (found > 0) {
             LOG.error("the scrub found {} damaged records and files", found);
         } else {
-            LOG.info("the scrub found every file sound");
+            LOG.info("the scrub found no damage");
         }
     }
 

@@ -173,7 +173,7 @@ public final class Quota {
         try {
             request.decided(granted);
         } catch (RuntimeException e) {
-            LOG.error("going on with a request that waited for room failed", e);
+            LOG.error("a request failed after waiting for its storage quota", e);
         }
     }
 }

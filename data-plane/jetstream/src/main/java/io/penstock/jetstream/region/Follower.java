@@ -162,7 +162,7 @@ final class Follower {
         Slices.forEach(loop, gone, key -> copy.apply(key.removed()), () -> {
             copy.flush();
             if (!inSync && reachable) {
-                LOG.info("JetStream has the streams of region {}", region);
+                LOG.info("JetStream received the stream list of region {}", region);
             }
             inSync = reachable;
             head = head.epoch() == read.epoch() ? head : read;

@@ -114,7 +114,7 @@ public final class RegionNode {
                 others.save();
             }
         } catch (RuntimeException e) {
-            LOG.error("keeping up with the other regions failed, it is tried again", e);
+            LOG.error("synchronising with the other regions failed, will retry", e);
         }
         control.loop().schedule(TICK_NANOS, this::tick);
     }

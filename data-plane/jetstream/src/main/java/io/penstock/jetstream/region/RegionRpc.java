@@ -107,7 +107,7 @@ final class RegionRpc {
         try {
             return JetStreamJson.readOwn(body, type);
         } catch (UncheckedIOException e) {
-            LOG.warn("a message between regions is ignored, it is no {}: {}", type.getSimpleName(), e.getMessage());
+            LOG.warn("ignoring a message between regions that is not a valid {}: {}", type.getSimpleName(), e.getMessage());
             return null;
         }
     }

@@ -89,7 +89,7 @@ public final class GroupSnapshots implements Snapshots {
                 transfer.unmark();
             } catch (IOException e) {
 
-                LOG.warn("a copy of a group that is not needed cannot be removed: {}", e.toString());
+                LOG.warn("cannot discard an unused snapshot: {}", e.toString());
             }
         }
     }

@@ -145,7 +145,7 @@ public final class Repairs {
             return;
         }
         wanted.put(id, new Need(purpose, reason));
-        LOG.error("group {}: stream {} needs a copy from another replica: {}", group.name(), id, reason);
+        LOG.error("group {}: repairing stream {} from another replica: {}", group.name(), id, reason);
         if (purpose == Purpose.REPLACE) {
             group.streams().markDiverged(id);
         }
@@ -247,7 +247,7 @@ public final class Repairs {
 
     /** Lets other streams go first. The next try waits longer if the source is damaged too. */
     private void postpone(long id, Need need, String reason, boolean backOff) {
-        LOG.warn("group {}: no copy of stream {} yet: {}", group.name(), id, reason);
+        LOG.warn("group {}: the repair of stream {} failed, will retry: {}", group.name(), id, reason);
         if (backOff) {
             need.pause = Math.clamp(need.pause * 2, RETRY_PAUSE, LONGEST_RETRY_PAUSE);
             need.triedAt = group.loop().steady();
@@ -284,7 +284,7 @@ public final class Repairs {
             return;
         }
         if (failure instanceof NoSuchFileException) {
-            LOG.info("group {}: stream {} is gone at the leader, no copy is needed", group.name(), id);
+            LOG.info("group {}: the leader has deleted stream {}, so it needs no repair", group.name(), id);
             group.streams().giveUpRepair(id);
             wanted.remove(id);
             go();
@@ -303,9 +303,9 @@ public final class Repairs {
             }
             wanted.remove(id);
             counts.repaired.increment();
-            LOG.info("group {}: stream {} is whole again; before: {}", group.name(), id, need.reason);
+            LOG.info("group {}: stream {} is repaired; the cause was: {}", group.name(), id, need.reason);
         } catch (IOException | RuntimeException e) {
-            LOG.error("group {}: the copy of stream {} cannot be put in place", group.name(), id, e);
+            LOG.error("group {}: the repaired files of stream {} cannot be installed", group.name(), id, e);
             need.purpose = Purpose.REPLACE;
             return;
         }

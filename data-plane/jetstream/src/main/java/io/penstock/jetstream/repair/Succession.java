@@ -142,17 +142,16 @@ public final class Succession {
         search.unmendable = true;
         counts.unmendable.increment();
         LOG.error(
-                "group {}: stream {} is damaged and no replica at hand is sound; bring back one that is away, or"
-                        + " remove its node. Until then consumers and moves wait at the messages that cannot be read",
+                "group {}: stream {} is damaged on every reachable replica; start an offline replica's node, or " + "remove that node. Until then consumers and moves wait at the messages that cannot be read",
                 group.name(),
                 group.streams().get(id) == null ? id : group.streams().get(id).name());
     }
 
     /** Lets a node lead; whoever ranks first for the empty name. */
     void handOn(RaftGroup raft, String node) {
-        LOG.warn("group {}: another replica is to lead while this one is mended", group.name());
+        LOG.warn("group {}: transferring leadership while this replica is repaired", group.name());
         var _ = raft.transferLeadership(node).exceptionally(failure -> {
-            LOG.warn("group {}: no other replica leads yet: {}", group.name(), failure.getMessage());
+            LOG.warn("group {}: the leader transfer failed: {}", group.name(), failure.getMessage());
             return null;
         });
     }

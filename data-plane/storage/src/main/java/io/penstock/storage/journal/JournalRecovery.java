@@ -68,7 +68,7 @@ final class JournalRecovery {
             } else if (Segment.number(name, Segment.SPARE_SUFFIX) > 0) {
                 spares.add(path);
             } else if (Segment.number(name, Segment.OPENING_SUFFIX) > 0) {
-                LOG.info("{} was just being begun and holds nothing that was acknowledged", path);
+                LOG.info("deleting the unfinished journal segment {}, which holds no acknowledged entry", path);
                 disk.delete(path);
             } else if (Segment.number(name, Segment.PREPARED_SUFFIX) > 0) {
                 // Whether it was finished is not known.

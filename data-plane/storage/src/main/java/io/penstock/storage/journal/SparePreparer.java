@@ -83,7 +83,7 @@ final class SparePreparer {
                 done = write(path);
             }
         } catch (IOException | RuntimeException e) {
-            LOG.info("no segment of the journal is prepared: {}", e.toString());
+            LOG.info("cannot preallocate a journal segment: {}", e.toString());
         }
         if (!done) {
             drop(path);

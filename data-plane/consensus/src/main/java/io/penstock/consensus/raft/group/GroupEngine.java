@@ -87,7 +87,7 @@ final class GroupEngine {
             engine.set(made);
             restartMillis = FIRST_RESTART_MILLIS;
         } catch (RuntimeException e) {
-            LOG.error("group {} cannot begin", state.group(), e);
+            LOG.error("group {} failed to start", state.group(), e);
             node.groupFailed(state.group(), e.toString());
             dispose(made);
             restartLater();

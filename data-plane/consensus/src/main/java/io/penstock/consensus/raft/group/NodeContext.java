@@ -82,6 +82,6 @@ public record NodeContext(
 
     void groupFailed(String group, String error) {
         counters.failures().increment();
-        LOG.error("ALARM: group {} failed and begins anew: {}", group, error);
+        LOG.error("ALARM: group {} failed and is restarting: {}", group, error);
     }
 }

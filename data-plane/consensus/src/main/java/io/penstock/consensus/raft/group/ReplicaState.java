@@ -124,7 +124,7 @@ final class ReplicaState {
     /** The log has all again that it may have lost. */
     void regained() {
         save(row.with(GroupTable.Memory.VOTING));
-        LOG.info("group {}: this replica lacks nothing it had not forced, and votes from now on", group());
+        LOG.info("group {}: this replica has recovered its unsynced entries and votes from now on", group());
     }
 
     boolean remembersAll() {
@@ -153,7 +153,7 @@ final class ReplicaState {
             return false;
         }
         save(present.with(GroupTable.Memory.VOTING));
-        LOG.info("group {}: this replica was taken in anew at entry {} and votes from now on", group(), learnerAt);
+        LOG.info("group {}: this replica rejoined at entry {} and votes from now on", group(), learnerAt);
         return true;
     }
 

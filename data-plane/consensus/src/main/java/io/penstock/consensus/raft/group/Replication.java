@@ -100,7 +100,7 @@ final class Replication {
             if (replicators == null || !engine.leads()) {
                 return;
             }
-            LOG.error("group {}: appends to {} have no answers though it lives; beginning anew", state.group(), name);
+            LOG.error("group {}: {} is reachable but does not answer appends; restarting replication to it", state.group(), name);
             node.counters().watchdogResets().increment();
             PeerId peer = PeerNames.peer(name);
             replicators.stopReplicator(peer);

@@ -1,5 +1,6 @@
 package io.penstock.consensus.raft.group;
 
+import io.penstock.protocol.text.ByteSizes;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import io.penstock.consensus.SnapshotProgress;
 import io.penstock.consensus.Snapshots;
@@ -58,6 +59,7 @@ final class SnapshotTransfer {
         private final String source;
         private final long index;
         private long reportedAt = System.nanoTime() - REPORT_NANOS;
+        private boolean logged;
 
         LinkFetcher(String source, long index) {
             this.source = source;
@@ -84,6 +86,10 @@ final class SnapshotTransfer {
         @Override
         public void progress(SnapshotProgress progress) {
             engine.fetching(progress);
+            if (!logged && progress.totalBytes() > 0) {
+                logged = true;
+                LOG.info("group {}: installing a snapshot from {} ({}): the leader's log starts after our last entry", group, source, ByteSizes.rounded(progress.totalBytes()));
+            }
             if (System.nanoTime() - reportedAt >= REPORT_NANOS) {
                 reportedAt = System.nanoTime();
                 try {
@@ -116,7 +122,7 @@ final class SnapshotTransfer {
                 try {
                     installed.get(100, TimeUnit.MILLISECONDS);
                     state.installed(meta);
-                    LOG.info("group {}: installed a copy of the state at entry {}", group, meta.getLastIncludedIndex());
+                    LOG.info("group {}: installed a snapshot at entry {}", group, meta.getLastIncludedIndex());
                     return true;
                 } catch (TimeoutException e) {
                     LOG.trace("the loop installs a copy");
@@ -125,7 +131,7 @@ final class SnapshotTransfer {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | IOException | StorageException e) {
-            LOG.error("group {}: a copy of the state cannot be installed", group, e);
+            LOG.error("group {}: the snapshot cannot be installed", group, e);
         }
         return false;
     }

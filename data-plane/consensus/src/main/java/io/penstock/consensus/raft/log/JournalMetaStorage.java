@@ -86,7 +86,7 @@ public final class JournalMetaStorage implements RaftMetaStorage {
                 if (log.journalFailure() != null) {
                     throw e;
                 }
-                LOG.warn("the vote of term {} goes to the reserve: {}", term, e.getMessage());
+                LOG.warn("the journal refused the vote of term {}; writing it to the reserve file: {}", term, e.getMessage());
                 reserve.write(term, vote);
             }
         });

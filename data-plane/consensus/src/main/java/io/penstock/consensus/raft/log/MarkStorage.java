@@ -114,7 +114,7 @@ public final class MarkStorage implements SnapshotStorage {
             copier.start();
             return copier;
         } catch (InvalidProtocolBufferException | RuntimeException e) {
-            LOG.error("an installation with an address that is none of ours: {}", uri, e);
+            LOG.error("refusing a snapshot with an invalid source address: {}", uri, e);
             return null;
         }
     }
@@ -147,7 +147,7 @@ public final class MarkStorage implements SnapshotStorage {
                 save(meta);
             } catch (IOException e) {
                 // As an error of the disk it would end the group; the next checkpoint tries again.
-                LOG.error("the mark of a checkpoint cannot be written: {}", e.getMessage());
+                LOG.error("the snapshot metadata of a checkpoint cannot be written: {}", e.getMessage());
                 setError(RaftError.EINTERNAL, "%s", e.getMessage());
                 throw e;
             }
@@ -263,7 +263,7 @@ public final class MarkStorage implements SnapshotStorage {
             try {
                 reader = new Reader(meta, source, copies.copy(source, meta.getLastIncludedIndex()));
             } catch (IOException | RuntimeException e) {
-                LOG.warn("a copy of {} failed: {}", source, e.toString());
+                LOG.warn("fetching a snapshot from {} failed: {}", source, e.toString());
                 // Never EIO: the engine would take it for a failure of this node's disk and end the group.
                 setError(RaftError.EINTERNAL, "%s", e.toString());
             }

@@ -54,7 +54,7 @@ public final class RetryingWriter {
                 try {
                     action.run();
                     if (waiting) {
-                        LOG.info("the disk takes entries of group {} again", group);
+                        LOG.info("journal writes of group {} succeed again", group);
                     }
                     return true;
                 } catch (StorageException e) {

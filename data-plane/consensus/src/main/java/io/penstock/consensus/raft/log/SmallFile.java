@@ -41,10 +41,10 @@ public final class SmallFile {
             try {
                 return read(path);
             } catch (CorruptRecordException e) {
-                LOG.error("{}; its copy is read", e.getMessage());
+                LOG.error("{}; reading its second copy", e.getMessage());
             }
         } else {
-            LOG.error("{} is gone; its copy is read", path);
+            LOG.error("{} is missing; reading its second copy", path);
         }
         byte[] content = read(copy);
         replace(path, content);

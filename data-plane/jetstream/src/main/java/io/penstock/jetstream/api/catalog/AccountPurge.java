@@ -56,7 +56,7 @@ final class AccountPurge {
     private void purge(HostedAccount account, String reply) {
         queue.add(account, () -> {
             LOG.info(
-                    "purges account {}: {} streams",
+                    "purging account {}: {} streams",
                     account.name(),
                     account.context().shared().directory().size());
             AtomicReference<ApiError> failure = new AtomicReference<>();

@@ -115,7 +115,7 @@ public final class ClusterFormation {
             Map<String, String> voters = new TreeMap<>();
             voters.put(settings.name(), incarnation);
             answers.forEach((name, answer) -> voters.put(name, answer.incarnation()));
-            LOG.info("forms the cluster {} with {}", settings.cluster(), voters.keySet());
+            LOG.info("forming the cluster {} with {}", settings.cluster(), voters.keySet());
             long origin = (loop.now() / 1_000_000) << ORIGIN_SHIFT;
             keep(new Founding(origin, voters));
             rpc.tellAll(new PeerRequest.Found(founding));
@@ -125,9 +125,9 @@ public final class ClusterFormation {
     /** Somebody else formed the cluster. */
     private void meet(Founding theirs) {
         if (incarnation.equals(theirs.voters().get(settings.name()))) {
-            LOG.info("takes part in forming the cluster {}", settings.cluster());
+            LOG.info("taking part in forming the cluster {}", settings.cluster());
         } else {
-            LOG.info("joins the cluster {}", settings.cluster());
+            LOG.info("this node joins the cluster {}", settings.cluster());
         }
         keep(theirs);
     }

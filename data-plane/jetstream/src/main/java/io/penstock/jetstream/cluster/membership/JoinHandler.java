@@ -51,7 +51,7 @@ public final class JoinHandler {
         boolean same = machine.leading() && known != null && known.incarnation().equals(request.incarnation());
         boolean draining = same && known.state() == NodeEntry.State.DRAINING;
         if (draining && changing.add(name)) {
-            LOG.info("{} has started anew: it is given replicas again", name);
+            LOG.info("{} has restarted and accepts replicas again", name);
             propose(name, new MetaRecord.NodeChanged(name, NodeEntry.State.MEMBER));
         }
         return new PeerRequest.RestartedReply(same && !draining);
@@ -93,7 +93,7 @@ public final class JoinHandler {
             propose(name, record);
             return;
         }
-        LOG.info("{} comes back without what it had: it learns before it votes", name);
+        LOG.info("{} returned without its data: it rejoins as a learner", name);
         var _ = machine.log().removeReplica(name).whenComplete((done, failure) -> {
             if (failure == null) {
                 propose(name, record);

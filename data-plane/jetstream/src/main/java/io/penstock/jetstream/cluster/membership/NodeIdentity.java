@@ -44,7 +44,7 @@ public final class NodeIdentity {
             return known;
         }
         if (raft.stored().contains(MetaMachine.GROUP)) {
-            LOG.error("what this node knew of the cluster is gone: it is fetched from the others");
+            LOG.error("this node's cluster metadata is missing: fetching it from the other nodes");
             raft.remove(MetaMachine.GROUP);
         }
         String drawn = String.format("%016x%016x", random.nextLong(), random.nextLong());

@@ -278,7 +278,7 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
             }
             return true;
         } catch (RuntimeException e) {
-            LOG.error("the metadata has no snapshot, its log grows: {}", e.toString());
+            LOG.error("the metadata snapshot failed, so its log keeps growing: {}", e.toString());
             return false;
         }
     }

@@ -153,7 +153,7 @@ public final class MetaStore {
                 }
             }
         } catch (IOException e) {
-            LOG.warn("an old snapshot of the metadata stays: {}", e.toString());
+            LOG.warn("cannot delete an old metadata snapshot: {}", e.toString());
         }
     }
 

@@ -192,7 +192,7 @@ public final class Relocations {
             if (!refused.containsKey(needs)) {
                 try {
                     GroupPlacer.Found found = placing.elsewhere(stream, config, "");
-                    LOG.info("stream {} goes from {} to {}", name(stream), stream.group(), found.group());
+                    LOG.info("moving stream {} from group {} to {}", name(stream), stream.group(), found.group());
                     return found.records(stream, config, null);
                 } catch (JsException e) {
                     refused.put(needs, e.error().description());
