@@ -4,7 +4,7 @@ import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.metering.IntakeProgress;
 import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.reconciliation.Reconciliation;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.subscription.MonthClose;
 import io.penstock.support.observe.Audience;

@@ -1,6 +1,6 @@
 package io.penstock.billing.budget;
 
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.penstock.billing.catalog;
 
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.web.Problem;
 import jakarta.enterprise.context.ApplicationScoped;

@@ -13,7 +13,7 @@ import io.penstock.billing.ledger.LedgerAccount;
 import io.penstock.billing.mail.Notices;
 import io.penstock.billing.money.Money;
 import io.penstock.billing.store.Ids;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.web.Page;
 import io.penstock.billing.web.Problem;

@@ -3,7 +3,7 @@ package io.penstock.billing.customer;
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.customer.Customers.Account;
 import io.penstock.billing.customer.Customers.Project;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;

@@ -3,7 +3,7 @@ package io.penstock.billing.cycle;
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.metering.IntakeProgress;
 import io.penstock.billing.money.BillingPeriod;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.subscription.MonthClose;
 import io.quarkus.scheduler.Scheduled;

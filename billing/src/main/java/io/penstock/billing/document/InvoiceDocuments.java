@@ -3,7 +3,7 @@ package io.penstock.billing.document;
 import io.penstock.billing.customer.Printable;
 import io.penstock.billing.invoice.InvoiceView;
 import io.penstock.billing.invoice.Invoices;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.web.Problem;
 import io.quarkus.runtime.Startup;

@@ -13,7 +13,7 @@ import io.penstock.billing.payment.CardCollections;
 import io.penstock.billing.payment.CollectionChanged;
 import io.penstock.billing.rating.Accrual;
 import io.penstock.billing.store.DueRows;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.subscription.Accruals;
 import io.penstock.billing.subscription.SubscriptionChanged;

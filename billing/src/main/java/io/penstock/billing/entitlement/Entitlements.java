@@ -8,7 +8,7 @@ import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.dunning.Dunning;
 import io.penstock.billing.store.DueRows;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.subscription.Entitled;
 import io.penstock.billing.subscription.Subscription;

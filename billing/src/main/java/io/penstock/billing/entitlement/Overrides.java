@@ -2,7 +2,7 @@ package io.penstock.billing.entitlement;
 
 import io.penstock.billing.catalog.Limits;
 import io.penstock.billing.clock.BillingClock;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.web.Problem;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Instant;

@@ -7,7 +7,7 @@ import io.penstock.billing.catalog.PlanVersion;
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.customer.CustomerCreated;
 import io.penstock.billing.dunning.StandingChanged;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.subscription.SubscriptionChanged;
 import io.quarkus.runtime.StartupEvent;

@@ -15,7 +15,7 @@ import io.penstock.billing.rating.Charge;
 import io.penstock.billing.rating.Interval;
 import io.penstock.billing.rating.Item;
 import io.penstock.billing.store.Ids;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.tax.TaxRates;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;

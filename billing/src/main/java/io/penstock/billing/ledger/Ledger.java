@@ -3,7 +3,7 @@ package io.penstock.billing.ledger;
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.customer.Customer;
 import io.penstock.billing.store.Ids;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.penstock.billing.mail;
 
 import io.penstock.billing.clock.BillingClock;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.net.URI;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.penstock.billing.metering;
 
 import io.penstock.billing.metering.Owners.Owner;
 import io.penstock.billing.money.BillingPeriod;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.usage.Usage;
 import io.penstock.billing.usage.UsageColumns;
 import io.penstock.billing.usage.UsageWriter;

@@ -3,7 +3,7 @@ package io.penstock.billing.metering;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.penstock.billing.clock.BillingClock;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.usage.Usage;
 import io.penstock.billing.usage.UsageColumns;

@@ -1,6 +1,6 @@
 package io.penstock.billing.metering;
 
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.time.Instant;

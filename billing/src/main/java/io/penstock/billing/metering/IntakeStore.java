@@ -1,6 +1,6 @@
 package io.penstock.billing.metering;
 
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.usage.UsageColumns;
 import io.penstock.billing.usage.UsageColumns.Arguments;
 import jakarta.enterprise.context.ApplicationScoped;

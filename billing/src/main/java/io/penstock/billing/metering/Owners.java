@@ -3,7 +3,7 @@ package io.penstock.billing.metering;
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.customer.CustomerChanged;
 import io.penstock.billing.customer.CustomerCreated;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import java.time.Instant;

@@ -4,7 +4,7 @@ import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.invoice.InvoiceIssued;
 import io.penstock.billing.invoice.InvoiceSettled;
 import io.penstock.billing.invoice.Invoices;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;

@@ -6,7 +6,7 @@ import io.penstock.billing.payment.provider.CardProvider;
 import io.penstock.billing.payment.provider.CardProvider.Card;
 import io.penstock.billing.payment.provider.CardProvider.CardEntryState;
 import io.penstock.billing.payment.provider.ProviderException;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.web.Problem;
 import jakarta.enterprise.context.ApplicationScoped;

@@ -2,7 +2,7 @@ package io.penstock.billing.payment;
 
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.money.Money;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
 import java.time.Instant;

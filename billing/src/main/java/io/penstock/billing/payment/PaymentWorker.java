@@ -3,7 +3,7 @@ package io.penstock.billing.payment;
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.payment.provider.CardProvider;
 import io.penstock.billing.store.DueRows;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.enterprise.context.ApplicationScoped;

@@ -5,7 +5,7 @@ import io.penstock.billing.invoice.Invoices;
 import io.penstock.billing.payment.provider.Refund;
 import io.penstock.billing.payment.provider.RefundResult;
 import io.penstock.billing.store.Ids;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.web.Problem;
 import jakarta.enterprise.context.ApplicationScoped;

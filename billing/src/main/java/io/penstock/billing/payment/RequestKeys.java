@@ -1,7 +1,7 @@
 package io.penstock.billing.payment;
 
 import io.penstock.billing.clock.BillingClock;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.web.Caller;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.nio.charset.StandardCharsets;

@@ -13,7 +13,7 @@ import io.penstock.billing.entitlement.Overrides;
 import io.penstock.billing.entitlement.Standing;
 import io.penstock.billing.invoice.InvoiceView;
 import io.penstock.billing.invoice.Invoices;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.subscription.Estimates;
 import io.penstock.billing.web.Page;
 import io.penstock.billing.web.Problem;

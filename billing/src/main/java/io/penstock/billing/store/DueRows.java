@@ -1,5 +1,6 @@
 package io.penstock.billing.store;
 
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Instant;
 import java.util.Optional;

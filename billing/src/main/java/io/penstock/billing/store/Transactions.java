@@ -1,5 +1,6 @@
 package io.penstock.billing.store;
 
+import io.penstock.support.sql.Sql;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.penstock.billing.subscription;
 
 import io.penstock.billing.rating.Accrual;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import jakarta.enterprise.context.ApplicationScoped;
 

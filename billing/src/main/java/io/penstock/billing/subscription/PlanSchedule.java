@@ -6,7 +6,7 @@ import io.penstock.billing.customer.Customer;
 import io.penstock.billing.customer.CustomerChanged;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.money.BillingPeriod;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.enterprise.context.ApplicationScoped;

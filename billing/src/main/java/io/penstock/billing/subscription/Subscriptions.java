@@ -11,7 +11,7 @@ import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.rating.Accrual;
 import io.penstock.billing.rating.Phase;
 import io.penstock.billing.rating.Timeline;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.web.Problem;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;

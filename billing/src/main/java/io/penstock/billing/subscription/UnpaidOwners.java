@@ -7,7 +7,7 @@ import io.penstock.billing.customer.Customers;
 import io.penstock.billing.customer.Liabilities;
 import io.penstock.billing.invoice.InvoiceIssued;
 import io.penstock.billing.invoice.InvoiceSettled;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.support.mail.Mailboxes;
 import jakarta.enterprise.context.ApplicationScoped;

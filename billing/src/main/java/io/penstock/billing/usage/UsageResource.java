@@ -2,7 +2,7 @@ package io.penstock.billing.usage;
 
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.customer.Customers;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.usage.UsageQuery.Granularity;
 import io.penstock.billing.web.Problem;

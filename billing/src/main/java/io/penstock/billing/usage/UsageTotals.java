@@ -3,7 +3,7 @@ package io.penstock.billing.usage;
 import static java.time.temporal.ChronoUnit.HOURS;
 
 import io.penstock.billing.clock.BillingClock;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.web.Problem;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.math.BigInteger;

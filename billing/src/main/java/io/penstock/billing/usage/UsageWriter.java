@@ -1,7 +1,7 @@
 package io.penstock.billing.usage;
 
 import io.penstock.billing.clock.BillingClock;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.usage.UsageColumns.Arguments;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package io.penstock.billing.cycle;
 
 import io.agroal.api.AgroalDataSource;
 import io.penstock.billing.invoice.InvoiceIssued;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.testing.Database;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.TransactionPhase;

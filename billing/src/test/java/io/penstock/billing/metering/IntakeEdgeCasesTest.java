@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.customer.DirectoryEntry;
 import io.penstock.billing.store.Ids;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.usage.Usage;
 import io.quarkus.test.junit.QuarkusTest;
 import java.time.Duration;

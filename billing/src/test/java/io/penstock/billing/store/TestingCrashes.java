@@ -1,5 +1,6 @@
 package io.penstock.billing.store;
 
+import io.penstock.support.sql.Sql;
 import java.util.function.Supplier;
 
 /**

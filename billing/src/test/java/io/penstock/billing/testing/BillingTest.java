@@ -7,7 +7,7 @@ import io.penstock.billing.customer.Directory;
 import io.penstock.billing.customer.DirectoryEntry;
 import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.store.Ids;
-import io.penstock.billing.store.Sql;
+import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.quarkus.test.common.QuarkusTestResource;
 import io.quarkus.test.common.http.TestHTTPResource;

@@ -1,0 +1,2 @@
+/** SQL for what entities do badly. */
+package io.penstock.support.sql;
