@@ -1,5 +1,5 @@
 import { createRootRoute, Outlet } from '@tanstack/react-router';
-import { NotFound, RouteError } from './pages/NotFound';
+import { NotFound, RouteError } from './frame/NotFound';
 import { DoneNotes } from './ui/done-notes';
 
 export const root = createRootRoute({

@@ -1,8 +1,8 @@
 import { createRoute, createRouter, lazyRouteComponent, type RouterHistory } from '@tanstack/react-router';
-import { orgRoutes, staffRoutes } from './billing-routes';
+import { orgRoutes, staffRoutes } from './routes/billing';
 import { helpRoutes } from './help/routes';
 import { root } from './root-route';
-import type { DeadLetterFilter } from './lib/dead-letters';
+import type { DeadLetterFilter } from './dead-letters/dead-letters';
 import { bucketRoutes } from './routes/buckets';
 import { consumerRoutes } from './routes/consumers';
 import { credentials } from './routes/credentials';
@@ -33,19 +33,19 @@ const home = createRoute({
   getParentRoute: () => root,
   path: '/',
   validateSearch: (search: Record<string, unknown>): { org?: string } => (typeof search.org === 'string' ? { org: search.org } : {}),
-  component: lazyRouteComponent(() => import('./pages/HomePage'), 'HomePage'),
+  component: lazyRouteComponent(() => import('./onboarding/HomePage'), 'HomePage'),
 });
 
 const newOrganisation = createRoute({
   getParentRoute: () => root,
   path: '/new-organisation',
-  component: lazyRouteComponent(() => import('./pages/NewOrganisationPage'), 'NewOrganisationPage'),
+  component: lazyRouteComponent(() => import('./sign-up/NewOrganisationPage'), 'NewOrganisationPage'),
 });
 
 const signup = createRoute({
   getParentRoute: () => root,
   path: '/signup',
-  component: lazyRouteComponent(() => import('./pages/SignUpPage'), 'SignUpPage'),
+  component: lazyRouteComponent(() => import('./sign-up/SignUpPage'), 'SignUpPage'),
 });
 
 const verify = createRoute({
@@ -53,51 +53,51 @@ const verify = createRoute({
   path: '/verify',
   validateSearch: (search: Record<string, unknown>): { token?: string } =>
     typeof search.token === 'string' ? { token: search.token } : {},
-  component: lazyRouteComponent(() => import('./pages/VerifyPage'), 'VerifyPage'),
+  component: lazyRouteComponent(() => import('./sign-up/VerifyPage'), 'VerifyPage'),
 });
 
 const invitation = createRoute({
   getParentRoute: () => root,
   path: '/invitation',
-  component: lazyRouteComponent(() => import('./pages/InvitationPage'), 'InvitationPage'),
+  component: lazyRouteComponent(() => import('./sign-up/InvitationPage'), 'InvitationPage'),
 });
 
 const signedOut = createRoute({
   getParentRoute: () => root,
   path: '/signed-out',
-  component: lazyRouteComponent(() => import('./pages/SignedOutPage'), 'SignedOutPage'),
+  component: lazyRouteComponent(() => import('./sign-in/SignedOutPage'), 'SignedOutPage'),
 });
 
 const forgotPassword = createRoute({
   getParentRoute: () => root,
   path: '/forgot-password',
-  component: lazyRouteComponent(() => import('./pages/PasswordPages'), 'ForgotPasswordPage'),
+  component: lazyRouteComponent(() => import('./sign-in/PasswordPages'), 'ForgotPasswordPage'),
 });
 
 const resetPassword = createRoute({
   getParentRoute: () => root,
   path: '/reset-password',
-  component: lazyRouteComponent(() => import('./pages/PasswordPages'), 'ResetPasswordPage'),
+  component: lazyRouteComponent(() => import('./sign-in/PasswordPages'), 'ResetPasswordPage'),
 });
 
 const overview = createRoute({
   getParentRoute: () => account,
   path: '/',
-  component: lazyRouteComponent(() => import('./pages/OverviewPage'), 'OverviewPage'),
+  component: lazyRouteComponent(() => import('./overview/OverviewPage'), 'OverviewPage'),
 });
 
 const getStarted = createRoute({
   getParentRoute: () => account,
   path: '/get-started',
   staticData: { crumb: { text: 'Get started' } },
-  component: lazyRouteComponent(() => import('./pages/GetStartedPage'), 'GetStartedPage'),
+  component: lazyRouteComponent(() => import('./onboarding/GetStartedPage'), 'GetStartedPage'),
 });
 
 const connect = createRoute({
   getParentRoute: () => account,
   path: '/connect',
   staticData: { crumb: { text: 'Connect' } },
-  component: lazyRouteComponent(() => import('./pages/ConnectPage'), 'ConnectPage'),
+  component: lazyRouteComponent(() => import('./onboarding/ConnectPage'), 'ConnectPage'),
 });
 
 const deadLetters = createRoute({
@@ -108,7 +108,7 @@ const deadLetters = createRoute({
     ...(search.stream !== undefined && search.consumer !== undefined ? { stream: String(search.stream), consumer: String(search.consumer) } : {}),
     ...(search.reason === 'max_deliver' || search.reason === 'terminated' ? { reason: search.reason } : {}),
   }),
-  component: lazyRouteComponent(() => import('./pages/dead-letters/DeadLettersPage'), 'DeadLettersPage'),
+  component: lazyRouteComponent(() => import('./dead-letters/DeadLettersPage'), 'DeadLettersPage'),
 });
 
 const members = createRoute({
@@ -116,7 +116,7 @@ const members = createRoute({
   path: '/members',
   staticData: { crumb: { text: 'Members' } },
   validateSearch: tabSearch('invitations', 'roles'),
-  component: lazyRouteComponent(() => import('./pages/members/MembersPage'), 'MembersPage'),
+  component: lazyRouteComponent(() => import('./members/MembersPage'), 'MembersPage'),
 });
 
 const serviceAccounts = createRoute({
@@ -124,7 +124,7 @@ const serviceAccounts = createRoute({
   path: '/service-accounts',
   staticData: { crumb: { text: 'Service accounts' } },
   validateSearch: tabSearch('personal', 'tokens'),
-  component: lazyRouteComponent(() => import('./pages/service-accounts/ServiceAccountsPage'), 'ServiceAccountsPage'),
+  component: lazyRouteComponent(() => import('./service-accounts/ServiceAccountsPage'), 'ServiceAccountsPage'),
 });
 
 const sharing = createRoute({
@@ -132,7 +132,7 @@ const sharing = createRoute({
   path: '/sharing',
   staticData: { crumb: { text: 'Sharing' } },
   validateSearch: tabSearch('imports', 'offers', 'streams'),
-  component: lazyRouteComponent(() => import('./pages/sharing/SharingPage'), 'SharingPage'),
+  component: lazyRouteComponent(() => import('./sharing/SharingPage'), 'SharingPage'),
 });
 
 const settings = createRoute({
@@ -140,14 +140,14 @@ const settings = createRoute({
   path: '/settings',
   staticData: { crumb: { text: 'Settings' } },
   validateSearch: (search: Record<string, unknown>): { edit?: 'limits' } => (search.edit === 'limits' ? { edit: 'limits' } : {}),
-  component: lazyRouteComponent(() => import('./pages/settings/SettingsPage'), 'SettingsPage'),
+  component: lazyRouteComponent(() => import('./settings/SettingsPage'), 'SettingsPage'),
 });
 
 const cluster = createRoute({
   getParentRoute: () => account,
   path: '/cluster',
   staticData: { crumb: { text: 'Cluster' } },
-  component: lazyRouteComponent(() => import('./pages/cluster/ClusterPage'), 'ClusterPage'),
+  component: lazyRouteComponent(() => import('./cluster/ClusterPage'), 'ClusterPage'),
 });
 
 export interface AuditSearch {
@@ -164,7 +164,7 @@ const audit = createRoute({
     ...(typeof search.action === 'string' && search.action ? { action: search.action } : {}),
     ...(search.since === '1h' || search.since === '24h' || search.since === '7d' ? { since: search.since } : {}),
   }),
-  component: lazyRouteComponent(() => import('./pages/AuditPage'), 'AuditPage'),
+  component: lazyRouteComponent(() => import('./audit/AuditPage'), 'AuditPage'),
 });
 
 const routeTree = root.addChildren([

@@ -1,4 +1,4 @@
-import type { BalancerPlan } from '../src/api/staff';
+import type { BalancerPlan } from '../src/staff/api';
 import type { Answer, Call } from './call';
 
 /** The staff area's cluster routes: one region that has lost a node, and one that does not answer. */

@@ -7,7 +7,7 @@ import type {
   Plan,
   Subscription,
   SubscriptionPreview,
-} from '../src/api/billing-types';
+} from '../src/billing/billing-types';
 import type { Account } from '../src/api/types';
 import { BILLING_NOW, type BillingState, GOOD_STANDING, planOf, PLANS } from './billing-state';
 import { billedHours, summaryOf, usageOf } from './billing-usage';

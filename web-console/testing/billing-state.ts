@@ -13,7 +13,7 @@ import type {
   StaffAuditEvent,
   Standing,
   Subscription,
-} from '../src/api/billing-types';
+} from '../src/billing/billing-types';
 import { IDS } from './ids';
 
 export const PLAN_RATES = { messages: 50_000, bytes: 50 * 1024 ** 2, api_calls: 1000, connects: 200 };

@@ -1,4 +1,4 @@
-import type { BilledHour, Usage, UsageSeries, UsageSummary } from '../src/api/billing-types';
+import type { BilledHour, Usage, UsageSeries, UsageSummary } from '../src/billing/billing-types';
 import { BILLING_NOW, type BillingState, planOf } from './billing-state';
 import { IDS, iso } from './ids';
 

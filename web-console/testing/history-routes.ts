@@ -2,7 +2,7 @@ import type { AccountOverview, ConsumerSummary, Health, SampleInfo, StreamSummar
 import type { Consumer, Stream } from '../src/api/types';
 import type { MetricHistory } from '../src/history/api';
 import { parseDuration } from '../src/lib/duration';
-import { originsOf } from '../src/lib/origin-words';
+import { originsOf } from '../src/origins/origin-words';
 import { leaderless, quorum } from '../src/lib/quorum';
 import { filtersOf, keepsBucket } from '../src/lib/stream-words';
 import { type Answer, type Call, pageOf, Refusal } from './call';

@@ -1,5 +1,5 @@
-import type { AccessCheck, Connection, ConnectionDetail, ConnectionEvent } from '../src/api/connections';
-import type { EdgeSite, EdgeSiteStatus } from '../src/api/edge-sites';
+import type { AccessCheck, Connection, ConnectionDetail, ConnectionEvent } from '../src/connections/api';
+import type { EdgeSite, EdgeSiteStatus } from '../src/edge-sites/api';
 import { type Answer, type Call, page } from './call';
 import { IDS, iso } from './ids';
 import type { TestingState } from './seed';

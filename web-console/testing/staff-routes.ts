@@ -1,4 +1,4 @@
-import type { Capacity, Credit, LimitOverride, Standing, Tenant, TenantDetail } from '../src/api/billing-types';
+import type { Capacity, Credit, LimitOverride, Standing, Tenant, TenantDetail } from '../src/billing/billing-types';
 import type { BalancerRoutes } from './balancer-routes';
 import { type BillingRoutes, checkPresent, found, settle } from './billing-routes';
 import { BILLING_NOW, type BillingState, GOOD_STANDING } from './billing-state';

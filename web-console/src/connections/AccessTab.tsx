@@ -1,5 +1,5 @@
 import { Link } from '@tanstack/react-router';
-import { type AccessCheck, type AccessQuery, useAccessCheck } from '../api/connections';
+import { type AccessCheck, type AccessQuery, useAccessCheck } from './api';
 import { literalProblem, subjectProblem } from '../lib/subject';
 import { SelectField } from '../ui/FormFields';
 import { Listing } from '../ui/Listing';

@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import { useMemo } from 'react';
-import type { Connection } from '../api/connections';
+import type { Connection } from './api';
 import { Ago } from '../ui/Ago';
 import { type Column, DataTable } from '../ui/DataTable';
 import './connections.css';

@@ -1,5 +1,5 @@
 import { Link } from '@tanstack/react-router';
-import { type Connection, type ConnectionQuery, useConnections } from '../api/connections';
+import { type Connection, type ConnectionQuery, useConnections } from './api';
 import { bytes, count, shortCount } from '../lib/format';
 import { subjectProblem } from '../lib/subject';
 import type { ConnectionsSearch } from '../routes/links';

@@ -1,4 +1,4 @@
-import { useConnections } from '../api/connections';
+import { useConnections } from './api';
 import { count, plural } from '../lib/format';
 import { ClientList } from './ClientList';
 import { MissingNodes } from './parts';

@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
-import { type Connection, type ConnectionDetail, useConnection, useKick, useRevokeIssuance } from '../api/connections';
+import { type Connection, type ConnectionDetail, useConnection, useKick, useRevokeIssuance } from './api';
 import { asApiError } from '../api/error';
 import { useDenied } from '../frame/permissions';
 import { bytes, count, plural } from '../lib/format';

@@ -1,4 +1,4 @@
-import { useConnections } from '../api/connections';
+import { useConnections } from './api';
 import { plural } from '../lib/format';
 import type { ConnectionsSearch } from '../routes/links';
 import { PageHead } from '../ui/Page';

@@ -1,5 +1,5 @@
 import { Link } from '@tanstack/react-router';
-import { useConnections } from '../api/connections';
+import { useConnections } from './api';
 import { count } from '../lib/format';
 import { Listing } from '../ui/Listing';
 import { Section } from '../ui/Page';

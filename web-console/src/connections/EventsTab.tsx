@@ -1,4 +1,4 @@
-import { type EventQuery, useConnectionEvents } from '../api/connections';
+import { type EventQuery, useConnectionEvents } from './api';
 import { Button } from '../ui/Button';
 import { SelectField } from '../ui/FormFields';
 import { Listing } from '../ui/Listing';

@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import { useMemo } from 'react';
-import type { ConnectionEvent } from '../api/connections';
+import type { ConnectionEvent } from './api';
 import { count } from '../lib/format';
 import { Ago } from '../ui/Ago';
 import { type Column, DataTable } from '../ui/DataTable';

@@ -1,5 +1,5 @@
 import { Link } from '@tanstack/react-router';
-import { useConnectionEvents } from '../api/connections';
+import { useConnectionEvents } from './api';
 import { Section } from '../ui/Page';
 import { EventsTable } from './EventsTable';
 

@@ -1,4 +1,4 @@
-import type { AccessCheck, Connection, ConnectionEvent } from '../api/connections';
+import type { AccessCheck, Connection, ConnectionEvent } from './api';
 import { parseDuration } from '../lib/duration';
 import type { Finding } from '../lib/stream-words';
 

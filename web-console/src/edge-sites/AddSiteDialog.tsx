@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { type EdgeSite, useCollect, useCreateEdgeSite, useIssueForSite } from '../api/edge-sites';
+import { type EdgeSite, useCollect, useCreateEdgeSite, useIssueForSite } from './api';
 import { useHere } from '../frame/here';
 import { useDenied } from '../frame/permissions';
 import { CheckField, PlainField, SelectField } from '../ui/FormFields';

@@ -1,9 +1,9 @@
 import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
-import type { EdgeCollection, EdgeSite, EdgeSiteStatus } from '../api/edge-sites';
+import type { EdgeCollection, EdgeSite, EdgeSiteStatus } from './api';
 import { useDenied } from '../frame/permissions';
 import { count } from '../lib/format';
-import { lagWords, originFinding } from '../lib/origin-words';
+import { lagWords, originFinding } from '../origins/origin-words';
 import type { Finding } from '../lib/stream-words';
 import { Button } from '../ui/Button';
 import { type Column, DataTable } from '../ui/DataTable';

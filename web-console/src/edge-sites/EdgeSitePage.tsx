@@ -1,7 +1,7 @@
 import { Menu } from '@mantine/core';
 import { Link, useParams } from '@tanstack/react-router';
 import { useState } from 'react';
-import { type EdgeSite, type EdgeSiteStatus, useEdgeSite, useEdgeSiteStatus } from '../api/edge-sites';
+import { type EdgeSite, type EdgeSiteStatus, useEdgeSite, useEdgeSiteStatus } from './api';
 import { MissingNodes } from '../connections/parts';
 import { roundTrip } from '../connections/words';
 import { useDenied } from '../frame/permissions';

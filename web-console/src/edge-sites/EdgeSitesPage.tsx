@@ -1,7 +1,7 @@
 import { IconPlus } from '@tabler/icons-react';
 import { Link, useNavigate, useParams } from '@tanstack/react-router';
 import { useState } from 'react';
-import { type EdgeSite, type EdgeSiteStatus, useEdgeSites, useEdgeSiteStatuses } from '../api/edge-sites';
+import { type EdgeSite, type EdgeSiteStatus, useEdgeSites, useEdgeSiteStatuses } from './api';
 import { asApiError } from '../api/error';
 import { MissingNodes } from '../connections/parts';
 import { roundTrip } from '../connections/words';

@@ -8,7 +8,7 @@ import {
   useDeleteEdgeSite,
   useIssueForSite,
   useStopCollecting,
-} from '../api/edge-sites';
+} from './api';
 import { useDenied } from '../frame/permissions';
 import { count } from '../lib/format';
 import { DangerDialog } from '../ui/DangerDialog';

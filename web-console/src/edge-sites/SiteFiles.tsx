@@ -1,5 +1,5 @@
 import { IconDownload } from '@tabler/icons-react';
-import type { EdgeSite } from '../api/edge-sites';
+import type { EdgeSite } from './api';
 import { saveFile } from '../lib/save-file';
 import { Button } from '../ui/Button';
 import { Code } from '../ui/Code';

@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { type EdgeSite, useEdgeSiteStatus } from '../api/edge-sites';
+import { type EdgeSite, useEdgeSiteStatus } from './api';
 import { Button } from '../ui/Button';
 import { Dialog } from '../ui/Dialog';
 import { Note } from '../ui/states';

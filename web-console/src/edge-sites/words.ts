@@ -1,5 +1,5 @@
-import type { EdgeCollection, EdgeSite, EdgeSiteStatus } from '../api/edge-sites';
-import { lagWords, originsOf, stallWords } from '../lib/origin-words';
+import type { EdgeCollection, EdgeSite, EdgeSiteStatus } from './api';
+import { lagWords, originsOf, stallWords } from '../origins/origin-words';
 import type { Finding } from '../lib/stream-words';
 import { nameProblem, subjectProblem, subjectsIn } from '../lib/subject';
 

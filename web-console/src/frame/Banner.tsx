@@ -1,9 +1,9 @@
 import { useLocation } from '@tanstack/react-router';
-import { useLimits } from '../api/billing';
+import { useLimits } from '../billing/api';
 import { useOrganization } from '../api/organization';
 import { useAccount } from '../api/queries';
 import type { Project } from '../api/types';
-import { type Banner, standingBanner, throttleBanner } from '../lib/billing/standing';
+import { type Banner, standingBanner, throttleBanner } from '../billing/model/standing';
 import { ButtonLink } from '../ui/Button';
 import { Note } from '../ui/states';
 import { AccountState } from './AccountState';

@@ -3,7 +3,7 @@ import { Link } from '@tanstack/react-router';
 import { useAdvisor } from '../advisor/api';
 import { useAccount, useOnboarding } from '../api/queries';
 import { bytes, bytesOf, plural, share } from '../lib/format';
-import { stepsDone, STEPS } from '../lib/onboarding';
+import { stepsDone, STEPS } from '../onboarding/onboarding';
 import { LevelTube } from '../ui/LevelTube';
 import { Brand } from '../ui/Page';
 import { StateMark } from '../ui/StateMark';

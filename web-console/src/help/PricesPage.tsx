@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import { asApiError } from '../api/error';
-import { PlanColumn } from '../pages/billing/PlanColumn';
+import { PlanColumn } from '../billing/PlanColumn';
 import { ButtonLink } from '../ui/Button';
 import { ErrorPanel } from '../ui/ErrorPanel';
 import { Loading } from '../ui/states';

@@ -3,8 +3,8 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { render } from '../terraform/render';
 import { consumerAddCommand, streamAddCommand } from './code-tabs';
-import { nameToSegment, segmentToName } from './route-names';
-import { contextCommand, snippet } from './snippets';
+import { nameToSegment, segmentToName } from '../routes/route-names';
+import { contextCommand, snippet } from '../onboarding/snippets';
 
 /** The arguments that a real shell makes of a command. */
 function argumentsOf(command: string): string[] {

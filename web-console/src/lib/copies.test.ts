@@ -3,11 +3,11 @@ import { makeConsumer } from '../../testing/seed';
 import { originStatus } from '../../testing/troubled';
 import { render } from '../terraform/render';
 import { consumerAddCommand } from './code-tabs';
-import { consumerErrors, EMPTY_CONSUMER, fromConsumer, toConsumer } from './consumer-model';
-import { lagWords } from './origin-words';
-import { EMPTY_SCHEDULE, scheduleErrors, type ScheduleForm, toSchedule } from './schedule-form';
-import { EMPTY_SOURCE, fromOrigins, sourceErrors, type SourceForm, toOrigins } from './source-form';
-import { EMPTY_STREAM, streamErrors } from './stream-form';
+import { consumerErrors, EMPTY_CONSUMER, fromConsumer, toConsumer } from '../consumers/consumer-model';
+import { lagWords } from '../origins/origin-words';
+import { EMPTY_SCHEDULE, scheduleErrors, type ScheduleForm, toSchedule } from '../schedules/schedule-form';
+import { EMPTY_SOURCE, fromOrigins, sourceErrors, type SourceForm, toOrigins } from '../origins/source-form';
+import { EMPTY_STREAM, streamErrors } from '../streams/stream-form';
 import { readIncrement } from './typed/count';
 
 const source = (change: Partial<SourceForm>) => ({ ...EMPTY_SOURCE, name: 'ORDERS', ...change });

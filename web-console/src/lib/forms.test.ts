@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Project } from '../api/types';
-import { bucketCommand, bucketErrors, bucketSentence, emptyBucket, toBucket } from './bucket-model';
+import { bucketCommand, bucketErrors, bucketSentence, emptyBucket, toBucket } from '../buckets/bucket-model';
 import { consumerAddCommand, streamAddCommand } from './code-tabs';
-import { consumerErrors, consumerReadings, consumerSentence, EMPTY_CONSUMER, toConsumer } from './consumer-model';
+import { consumerErrors, consumerReadings, consumerSentence, EMPTY_CONSUMER, toConsumer } from '../consumers/consumer-model';
 import { replicaChoices } from './replicas';
 import { EMPTY_TOKEN, tokenErrors, toToken } from './scopes';
-import { streamReadings } from './stream-form';
-import { briefConfig, EMPTY_STREAM, streamErrors, streamSentence, toConfig } from './stream-model';
+import { streamReadings } from '../streams/stream-form';
+import { briefConfig, EMPTY_STREAM, streamErrors, streamSentence, toConfig } from '../streams/stream-model';
 
 const project = (min: number, max: number) =>
   ({ min_replicas: min, default_replicas: min, max_replicas: max, environment: 'development' }) as Project;

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { layOutJson, withLetters } from './json-layout';
-import { lineEnd } from './kv';
+import { lineEnd } from '../buckets/kv';
 
 it('keeps digits, escapes, repeated keys and the order of keys', () => {
   const text = '{"order_id":1541815603606036481,"total":4410.00,"2":-0,"1":1E+400,"a":"\\u00e9\\/ \\\\","a":[ ]}';

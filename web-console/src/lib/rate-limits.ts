@@ -1,5 +1,5 @@
 import type { RateLimits } from '../api/types';
-import { limitText } from './billing/limits';
+import { limitText } from '../billing/model/limits';
 import { readRate } from './typed/rate';
 import { problemOf, valueOf } from './typed/reading';
 import { sizeField } from './typed/size';

@@ -2,7 +2,7 @@ import { useState } from 'react';
 import { asApiError } from '../api/error';
 import type { Stream } from '../api/types';
 import { count } from '../lib/format';
-import { SubjectInput } from '../pages/streams/SubjectInput';
+import { SubjectInput } from '../streams/SubjectInput';
 import { DangerDialog, type ImpactRow } from '../ui/DangerDialog';
 import { noteDone } from '../ui/done-notes';
 import { ErrorLine } from '../ui/ErrorPanel';

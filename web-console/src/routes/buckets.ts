@@ -12,13 +12,13 @@ const kv = createRoute({ getParentRoute: () => account, path: '/kv', staticData:
 const kvList = createRoute({
   getParentRoute: () => kv,
   path: '/',
-  component: lazyRouteComponent(() => import('../pages/buckets/BucketsPage'), 'KvPage'),
+  component: lazyRouteComponent(() => import('../buckets/BucketsPage'), 'KvPage'),
 });
 const kvCreate = createRoute({
   getParentRoute: () => kv,
   path: '/~new',
   staticData: { crumb: { text: 'Create' } },
-  component: lazyRouteComponent(() => import('../pages/buckets/BucketFormPages'), 'KvCreatePage'),
+  component: lazyRouteComponent(() => import('../buckets/BucketFormPages'), 'KvCreatePage'),
 });
 const kvBucket = createRoute({
   getParentRoute: () => kv,
@@ -33,13 +33,13 @@ const kvDetail = createRoute({
     key: textOf(search.key),
     watch: search.watch === true || undefined,
   }),
-  component: lazyRouteComponent(() => import('../pages/buckets/KvBucketPage'), 'KvBucketPage'),
+  component: lazyRouteComponent(() => import('../buckets/KvBucketPage'), 'KvBucketPage'),
 });
 const kvEdit = createRoute({
   getParentRoute: () => kvBucket,
   path: '/edit',
   staticData: { crumb: { text: 'Edit' } },
-  component: lazyRouteComponent(() => import('../pages/buckets/BucketFormPages'), 'KvEditPage'),
+  component: lazyRouteComponent(() => import('../buckets/BucketFormPages'), 'KvEditPage'),
 });
 
 const objects = createRoute({
@@ -50,13 +50,13 @@ const objects = createRoute({
 const objectList = createRoute({
   getParentRoute: () => objects,
   path: '/',
-  component: lazyRouteComponent(() => import('../pages/buckets/BucketsPage'), 'ObjectsPage'),
+  component: lazyRouteComponent(() => import('../buckets/BucketsPage'), 'ObjectsPage'),
 });
 const objectCreate = createRoute({
   getParentRoute: () => objects,
   path: '/~new',
   staticData: { crumb: { text: 'Create' } },
-  component: lazyRouteComponent(() => import('../pages/buckets/BucketFormPages'), 'ObjectCreatePage'),
+  component: lazyRouteComponent(() => import('../buckets/BucketFormPages'), 'ObjectCreatePage'),
 });
 const objectBucket = createRoute({
   getParentRoute: () => objects,
@@ -67,13 +67,13 @@ const objectDetail = createRoute({
   getParentRoute: () => objectBucket,
   path: '/',
   validateSearch: (search: Record<string, unknown>): { q?: string } => ({ q: textOf(search.q) }),
-  component: lazyRouteComponent(() => import('../pages/buckets/ObjectBucketPage'), 'ObjectBucketPage'),
+  component: lazyRouteComponent(() => import('../buckets/ObjectBucketPage'), 'ObjectBucketPage'),
 });
 const objectEdit = createRoute({
   getParentRoute: () => objectBucket,
   path: '/edit',
   staticData: { crumb: { text: 'Edit' } },
-  component: lazyRouteComponent(() => import('../pages/buckets/BucketFormPages'), 'ObjectEditPage'),
+  component: lazyRouteComponent(() => import('../buckets/BucketFormPages'), 'ObjectEditPage'),
 });
 
 export const bucketRoutes = [

@@ -1,12 +1,12 @@
 import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
-import { nameToSegment, segmentToName } from '../lib/route-names';
+import { nameToSegment, segmentToName } from './route-names';
 import { stream } from './parents';
 
 const consumerCreate = createRoute({
   getParentRoute: () => stream,
   path: '/consumers/~new',
   staticData: { crumb: { text: 'Create consumer' } },
-  component: lazyRouteComponent(() => import('../pages/consumers/ConsumerCreatePage'), 'ConsumerCreatePage'),
+  component: lazyRouteComponent(() => import('../consumers/ConsumerCreatePage'), 'ConsumerCreatePage'),
 });
 
 const consumer = createRoute({
@@ -23,13 +23,13 @@ const consumerEdit = createRoute({
   getParentRoute: () => consumer,
   path: '/edit',
   staticData: { crumb: { text: 'Edit' } },
-  component: lazyRouteComponent(() => import('../pages/consumers/ConsumerEditPage'), 'ConsumerEditPage'),
+  component: lazyRouteComponent(() => import('../consumers/ConsumerEditPage'), 'ConsumerEditPage'),
 });
 
 const consumerDetail = createRoute({
   getParentRoute: () => consumer,
   path: '/',
-  component: lazyRouteComponent(() => import('../pages/consumers/ConsumerPage'), 'ConsumerPage'),
+  component: lazyRouteComponent(() => import('../consumers/ConsumerPage'), 'ConsumerPage'),
 });
 
 /** The routes below a stream. */

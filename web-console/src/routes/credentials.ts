@@ -16,5 +16,5 @@ export const credentials = createRoute({
       : {}),
     ...(search.create === true ? { create: true } : {}),
   }),
-  component: lazyRouteComponent(() => import('../pages/credentials/CredentialsPage'), 'CredentialsPage'),
+  component: lazyRouteComponent(() => import('../credentials/CredentialsPage'), 'CredentialsPage'),
 });

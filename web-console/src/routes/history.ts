@@ -17,7 +17,7 @@ const consumerList = createRoute({
     ...(search.view === 'needs_look' || search.view === 'held' ? { view: search.view } : {}),
     ...(typeof search.sort === 'string' ? { sort: search.sort } : {}),
   }),
-  component: lazyRouteComponent(() => import('../pages/consumers/ConsumersPage'), 'ConsumersPage'),
+  component: lazyRouteComponent(() => import('../consumers/ConsumersPage'), 'ConsumersPage'),
 });
 
 const metrics = createRoute({

@@ -54,7 +54,7 @@ export const streamDetail = createRoute({
       typeof search.time === 'string' && Date.parse(search.time) > 0 ? new Date(search.time).toISOString() : undefined,
     message: sequenceOf(search.message),
   }),
-  component: lazyRouteComponent(() => import('../pages/streams/StreamPage'), 'StreamPage'),
+  component: lazyRouteComponent(() => import('../streams/StreamPage'), 'StreamPage'),
 });
 
 export const messageRoutes = [
@@ -63,6 +63,6 @@ export const messageRoutes = [
     path: '/messages',
     staticData: { crumb: { text: 'Publish and watch' } },
     validateSearch: filtersOf,
-    component: lazyRouteComponent(() => import('../pages/messages/SubjectsPage'), 'SubjectsPage'),
+    component: lazyRouteComponent(() => import('../messages/SubjectsPage'), 'SubjectsPage'),
   }),
 ] as const;

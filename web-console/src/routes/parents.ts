@@ -1,5 +1,5 @@
 import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
-import { nameToSegment, segmentToName } from '../lib/route-names';
+import { nameToSegment, segmentToName } from './route-names';
 import { root } from '../root-route';
 
 export const account = createRoute({

@@ -7,12 +7,12 @@ export const streamCreate = createRoute({
   staticData: { crumb: { text: 'Create' } },
   validateSearch: (search: Record<string, unknown>): { from?: string } =>
     typeof search.from === 'string' && search.from ? { from: search.from } : {},
-  component: lazyRouteComponent(() => import('../pages/streams/StreamCreatePage'), 'StreamCreatePage'),
+  component: lazyRouteComponent(() => import('../streams/StreamCreatePage'), 'StreamCreatePage'),
 });
 
 export const streamEdit = createRoute({
   getParentRoute: () => stream,
   path: '/edit',
   staticData: { crumb: { text: 'Edit' } },
-  component: lazyRouteComponent(() => import('../pages/streams/StreamEditPage'), 'StreamEditPage'),
+  component: lazyRouteComponent(() => import('../streams/StreamEditPage'), 'StreamEditPage'),
 });

@@ -21,5 +21,5 @@ export const streamList = createRoute({
       ...(typeof search.sort === 'string' ? { sort: search.sort } : {}),
     };
   },
-  component: lazyRouteComponent(() => import('../pages/streams/StreamsPage'), 'StreamsPage'),
+  component: lazyRouteComponent(() => import('../streams/StreamsPage'), 'StreamsPage'),
 });

@@ -2,7 +2,7 @@ import { fireEvent, render, screen } from '@testing-library/react';
 import { expect, it, vi } from 'vitest';
 import { CollectFields } from '../edge-sites/CollectFields';
 import { Appearance } from '../frame/Appearance';
-import { SubjectInput } from '../pages/streams/SubjectInput';
+import { SubjectInput } from '../streams/SubjectInput';
 
 it('warns about a semicolon among the subjects of an edge site and corrects it', () => {
   const form = { edgeStream: 'TILL', subjects: 'till.>; refunds.*', stream: '' };

@@ -1,0 +1,38 @@
+import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
+import { ButtonLink } from '../ui/Button';
+import { PageHead } from '../ui/Page';
+import { Empty } from '../ui/states';
+import { ConsumerList } from './ConsumerList';
+
+export function ConsumersPage() {
+  const { account } = useParams({ from: '/accounts/$account/consumers' });
+  const search = useSearch({ from: '/accounts/$account/consumers' });
+  const navigate = useNavigate();
+  return (
+    <>
+      <PageHead
+        tab="Consumers"
+        title="Consumers"
+        facts={<span>Behind counts the messages that are not acknowledged yet, and the age of the oldest.</span>}
+      />
+      <ConsumerList
+        key={account}
+        account={account}
+        search={search}
+        onSearch={(next) =>
+          void navigate({ to: '/accounts/$account/consumers', params: { account }, search: next, replace: true })
+        }
+        empty={
+          <Empty title="No consumer yet">
+            <p className="ink2">
+              A consumer remembers how far a group of clients has read a stream. Create one on the page of its stream.
+            </p>
+            <ButtonLink look="primary" to="/accounts/$account/streams" params={{ account }}>
+              Choose a stream
+            </ButtonLink>
+          </Empty>
+        }
+      />
+    </>
+  );
+}

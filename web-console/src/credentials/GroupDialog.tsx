@@ -1,0 +1,148 @@
+import { useState } from 'react';
+import { api, body } from '../api/client';
+import type { SigningKeyGroup } from '../api/types';
+import { useDryRun } from '../api/use-dry-run';
+import { useWrite } from '../api/use-write';
+import { plural } from '../lib/format';
+import { followsDefaults } from '../lib/permissions';
+import { type Preset, presetProblem, templateSubjectProblem, tidyPreset } from './presets';
+import { slugProblem } from '../lib/slug';
+import { noteDone } from '../ui/done-notes';
+import { ErrorLine } from '../ui/ErrorPanel';
+import { Field } from '../ui/Field';
+import { FormDialog } from '../ui/FormDialog';
+import { More, PlainField } from '../ui/FormFields';
+import { SubjectList } from '../ui/SubjectChip';
+import { SubjectInput } from '../streams/SubjectInput';
+import { PresetFields } from './PresetFields';
+
+type Template = SigningKeyGroup['template'];
+
+const LISTS = [
+  ['publish', 'allow', 'May publish'],
+  ['publish', 'deny', 'May not publish'],
+  ['subscribe', 'allow', 'May subscribe'],
+  ['subscribe', 'deny', 'May not subscribe'],
+] as const;
+
+function CompiledSubjects({ account, template }: { account: string; template: Template }): React.ReactElement {
+  const compiled = useDryRun(['template', account, template], 'yes', async () =>
+    body(
+      await api.POST('/v1/accounts/{account}/signing-key-groups/actions/check', {
+        params: { path: { account } },
+        body: template,
+      }),
+    ),
+  );
+  if (compiled.state === 'refused') return <ErrorLine error={compiled.error} />;
+  if (compiled.state !== 'fits') return <p className="ink2">Reading the subjects</p>;
+  return (
+    <dl className="pairs">
+      {LISTS.map(([side, list, label]) => {
+        const subjects = compiled.answer[side]?.[list] ?? [];
+        return subjects.length ? (
+          <div key={label} style={{ display: 'contents' }}>
+            <dt>{label}</dt>
+            <dd className="line wrap">
+              <SubjectList subjects={subjects} most={subjects.length} />
+            </dd>
+          </div>
+        ) : null;
+      })}
+    </dl>
+  );
+}
+
+interface Props {
+  account: string;
+  /** Null creates one. */
+  group: SigningKeyGroup | null;
+  onClose: () => void;
+}
+
+export function GroupDialog({ account, group, onClose }: Props): React.ReactElement {
+  const [name, setName] = useState(group?.name ?? '');
+  const [description, setDescription] = useState(group?.description ?? '');
+  const [presets, setPresets] = useState<readonly Preset[]>(
+    group ? (group.template.presets ?? []) : [{ kind: 'publish' }],
+  );
+  // It also carries the fields that this form does not show, since a template is replaced whole.
+  const [rest, setRest] = useState<Template>(group?.template ?? {});
+  const template = { ...rest, presets: presets.map(tidyPreset) };
+  const lists = LISTS.map(([side, list]) => rest[side]?.[list] ?? []);
+  const listProblems = lists.map((subjects) => subjects.map(templateSubjectProblem).find(Boolean));
+  const problem = [...presets.map(presetProblem), ...listProblems].find(Boolean) ?? null;
+
+  const save = useWrite({
+    changes: ['groups', 'users'],
+    send: (form: { name: string; description: string; template: Template }, header) =>
+      group
+        ? api.PATCH('/v1/signing-key-groups/{group}', {
+            params: { path: { group: group.id }, header: { 'If-Match': group.etag } },
+            headers: { 'Content-Type': 'application/merge-patch+json' },
+            body: form,
+          })
+        : api.POST('/v1/accounts/{account}/signing-key-groups', { params: { path: { account }, header }, body: form }),
+  });
+  const done = (): void => {
+    noteDone(`Group ${name} ${group ? 'changed' : 'created'}.`);
+    onClose();
+  };
+
+  return (
+    <FormDialog
+      opened
+      onClose={onClose}
+      title={group ? `Edit group ${group.name}` : 'Create group'}
+      lead={
+        group?.user_count
+          ? `New rights reach its ${plural(group.user_count, 'user')} within seconds: their clients are disconnected and come back with them.`
+          : 'Users of a signing-key group may do what its presets say, and nothing else.'
+      }
+      act={group ? 'Save group' : 'Create group'}
+      blocked={slugProblem(name) ?? problem}
+      call={save.call}
+      onSubmit={() => save.mutate({ name, description, template }, { onSuccess: done })}
+    >
+      <PlainField
+        label="Name"
+        mono
+        autoFocus
+        placeholder="order-workers"
+        value={name}
+        onChange={setName}
+        error={name ? slugProblem(name) : null}
+      />
+      <PlainField label="Description" optional value={description} onChange={setDescription} />
+      <PresetFields account={account} presets={presets} onChange={setPresets} />
+      <More title="Further subjects and exceptions" open={lists.some((subjects) => subjects.length > 0)}>
+        <div className="stack">
+          {LISTS.map(([side, list, label], at) => (
+            <Field key={label} label={label} optional error={listProblems[at]}>
+              {(id, described) => (
+                <SubjectInput
+                  id={id}
+                  describedBy={described}
+                  subjects={lists[at] ?? []}
+                  wrong={Boolean(listProblems[at])}
+                  onChange={(subjects) => setRest({ ...rest, [side]: { ...rest[side], [list]: subjects } })}
+                />
+              )}
+            </Field>
+          ))}
+        </div>
+      </More>
+      {presets.length === 0 ? (
+        <p className="small" role="status">
+          {followsDefaults(template)
+            ? 'Without a preset or subject, users have the account’s default permissions, or may do everything if it has none.'
+            : 'Without a preset, an empty “May publish” or “May subscribe” allows everything that is not denied.'}
+        </p>
+      ) : problem ? null : (
+        <More title="The subjects that this allows" open={false}>
+          <CompiledSubjects account={account} template={template} />
+        </More>
+      )}
+    </FormDialog>
+  );
+}

@@ -1,0 +1,144 @@
+import { IconPlus } from '@tabler/icons-react';
+import { useState } from 'react';
+import { api } from '../api/client';
+import { useGroups } from '../api/queries';
+import type { SigningKeyGroup } from '../api/types';
+import { useWrite } from '../api/use-write';
+import { useDenied } from '../frame/permissions';
+import { plural } from '../lib/format';
+import { presetWords } from './presets';
+import { Button } from '../ui/Button';
+import { DangerDialog } from '../ui/DangerDialog';
+import { type Column, DataTable } from '../ui/DataTable';
+import { noteDone } from '../ui/done-notes';
+import { Listing } from '../ui/Listing';
+import { ShortKey } from '../ui/ShortKey';
+import { StateMark } from '../ui/StateMark';
+import { CopyTerraform } from '../ui/Terraform';
+import { GroupDialog } from './GroupDialog';
+import { SubjectRights } from './SubjectRights';
+
+const FACTS: readonly Column<SigningKeyGroup>[] = [
+  {
+    id: 'name',
+    header: 'Group',
+    cell: (group) => (
+      <div className="two-lines">
+        <span className="resource">{group.name}</span>
+        {group.description ? <span className="tiny ink3">{group.description}</span> : null}
+        {group.template.presets?.length ? (
+          <span className="tiny ink2 break">May {group.template.presets.map(presetWords).join('; ')}</span>
+        ) : null}
+      </div>
+    ),
+  },
+  {
+    id: 'publish',
+    header: 'May publish',
+    className: 'from-desk',
+    cell: (group) => <SubjectRights group={group} side="publish" />,
+  },
+  {
+    id: 'subscribe',
+    header: 'May subscribe',
+    className: 'from-desk',
+    cell: (group) => <SubjectRights group={group} side="subscribe" />,
+  },
+  { id: 'users', header: 'Users', className: 'num from-desk', cell: (group) => group.user_count },
+  {
+    id: 'key',
+    header: 'Signing key',
+    className: 'from-desk from-wide',
+    cellClassName: 'ink2',
+    cell: (group) =>
+      group.public_key ? <ShortKey text={group.public_key} what={`signing key of ${group.name}`} /> : '–',
+  },
+  {
+    id: 'sync',
+    header: 'Broker',
+    cell: ({ sync: { state } }) => (
+      <StateMark state={state === 'synced' ? 'steady' : state === 'failed' ? 'fault' : 'work'}>
+        {state === 'synced' ? 'in effect' : state === 'failed' ? 'not applied' : 'being applied'}
+      </StateMark>
+    ),
+  },
+];
+
+export function GroupsTab({ account }: { account: string }): React.ReactElement {
+  const groups = useGroups(account);
+  const denied = useDenied('signing_keys:write');
+  const [editing, setEditing] = useState<SigningKeyGroup | 'new' | null>(null);
+  const [deleting, setDeleting] = useState<SigningKeyGroup | null>(null);
+  const remove = useWrite({
+    changes: ['groups'],
+    send: (group: SigningKeyGroup) =>
+      api.DELETE('/v1/signing-key-groups/{group}', {
+        params: { path: { group: group.id }, header: { 'If-Match': group.etag } },
+      }),
+  });
+  const actions: Column<SigningKeyGroup> = {
+    id: 'actions',
+    header: 'Actions',
+    hiddenHeader: true,
+    className: 'num',
+    cell: (group) => (
+      <span className="line row-actions">
+        <Button size="compact" aria-label={`Edit ${group.name}`} blocked={denied} onClick={() => setEditing(group)}>
+          Edit
+        </Button>
+        <Button
+          size="compact"
+          aria-label={`Delete ${group.name}`}
+          blocked={denied ?? (group.user_count ? `It has ${plural(group.user_count, 'user')}.` : null)}
+          onClick={() => setDeleting(group)}
+        >
+          Delete
+        </Button>
+        <CopyTerraform
+          kind="signing_key_group"
+          object={group}
+          what={`signing-key group ${group.name}`}
+          size="compact"
+        />
+      </span>
+    ),
+  };
+  return (
+    <>
+      <Listing query={groups} what="signing-key groups" columns={['Group', 'May publish', 'Users']} rows={2}>
+        {(rows) => (
+          <DataTable
+            caption="Signing-key groups"
+            columns={[...FACTS, actions]}
+            rows={rows}
+            rowId={(group) => group.id}
+          />
+        )}
+      </Listing>
+      <div className="table-foot">
+        <Button blocked={denied} onClick={() => setEditing('new')}>
+          <IconPlus size={15} stroke={1.8} aria-hidden="true" />
+          Create group
+        </Button>
+        <span>A credential may do what its group allows.</span>
+      </div>
+      {editing ? (
+        <GroupDialog account={account} group={editing === 'new' ? null : editing} onClose={() => setEditing(null)} />
+      ) : null}
+      {deleting ? (
+        <DangerDialog
+          opened
+          onClose={() => setDeleting(null)}
+          act="Delete group"
+          name={deleting.name}
+          impact={[{ what: 'Users', figure: deleting.user_count }]}
+          consequence="Its signing key is destroyed. This has no undo."
+          onConfirm={async () => {
+            await remove.mutateAsync(deleting);
+            noteDone(`Group ${deleting.name} deleted.`);
+          }}
+        />
+      ) : null}
+    </>
+  );
+}

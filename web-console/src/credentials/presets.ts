@@ -1,0 +1,49 @@
+import type { components } from '../api/schema';
+import { nameProblem, subjectProblem } from '../lib/subject';
+
+export type Preset = components['schemas']['Preset'];
+export type PresetKind = Preset['kind'];
+type Takes = 'subjects' | 'stream' | 'bucket';
+
+export const PRESET_KINDS: Record<PresetKind, { label: string; words: string; takes: Takes }> = {
+  publish: { label: 'Publish and send requests', words: 'publish', takes: 'subjects' },
+  subscribe: { label: 'Subscribe', words: 'subscribe to', takes: 'subjects' },
+  respond: { label: 'Answer requests', words: 'answer', takes: 'subjects' },
+  consume: { label: 'Consume a stream', words: 'consume', takes: 'stream' },
+  read_kv: { label: 'Read a KV bucket', words: 'read KV bucket', takes: 'bucket' },
+  write_kv: { label: 'Read and write a KV bucket', words: 'use KV bucket', takes: 'bucket' },
+  read_objects: { label: 'Read an object bucket', words: 'read object bucket', takes: 'bucket' },
+  write_objects: { label: 'Read and write an object bucket', words: 'use object bucket', takes: 'bucket' },
+};
+
+/** The preset with the fields of its kind alone. A form keeps the others while the kind is being chosen. */
+export function tidyPreset({ kind, subjects, stream, consumer, bucket }: Preset): Preset {
+  switch (PRESET_KINDS[kind].takes) {
+    case 'subjects':
+      return { kind, subjects: subjects ?? [] };
+    case 'stream':
+      return { kind, stream: stream ?? '', ...(consumer ? { consumer } : {}) };
+    case 'bucket':
+      return { kind, bucket: bucket ?? '' };
+  }
+}
+
+/** A subject of a template may hold functions such as `{{name()}}`, and a queue name after a space. */
+export function templateSubjectProblem(subject: string): string | null {
+  const parts = subject.replace(/\{\{[^{}]*\}\}/g, 'x').split(' ');
+  return parts.map(subjectProblem).find((problem) => problem !== null) ?? null;
+}
+
+export function presetProblem(preset: Preset): string | null {
+  const { subjects, stream, consumer, bucket } = tidyPreset(preset);
+  if (subjects) {
+    return subjects.length ? (subjects.map(templateSubjectProblem).find(Boolean) ?? null) : 'A subject is needed.';
+  }
+  if (typeof stream === 'string') return nameProblem(stream) ?? (consumer ? nameProblem(consumer) : null);
+  return /^[\w-]+$/.test(bucket ?? '') ? null : 'A bucket’s name is needed: letters, digits, _ and -.';
+}
+
+/** Such as "consume ORDERS as billing". */
+export function presetWords({ kind, subjects, stream, consumer, bucket }: Preset): string {
+  return `${PRESET_KINDS[kind].words} ${subjects?.join(', ') ?? stream ?? bucket}${consumer ? ` as ${consumer}` : ''}`;
+}

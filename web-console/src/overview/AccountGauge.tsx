@@ -1,0 +1,109 @@
+import { Link } from '@tanstack/react-router';
+import type { AccountOverview, StreamSummary } from '../api/health';
+import type { Account } from '../api/types';
+import { storageLimit } from '../lib/account-words';
+import { bytes, bytesLike, count, rate, share, shortCount } from '../lib/format';
+import { lagLevel, lagWords, toneOf } from '../lib/lag';
+import { FlowGauge, type Outlet } from '../ui/FlowGauge';
+import { rateText } from '../streams/list-parts';
+
+const MOST_OUTLETS = 5;
+
+function outletOf(account: string, stream: StreamSummary): Outlet {
+  const held = stream.paused_consumers === stream.consumer_count;
+  const tone = toneOf(stream.health) ?? (held ? 'held' : undefined);
+  return {
+    key: stream.name,
+    name: (
+      <Link
+        className="resource"
+        to="/accounts/$account/streams/$stream"
+        params={{ account, stream: stream.name }}
+        search={{ tab: 'consumers' }}
+      >
+        {stream.name}
+      </Link>
+    ),
+    valve: held ? 'held' : 'open',
+    ...(tone
+      ? { mark: { state: tone, word: stream.health.reason ? stream.health.message : 'Paused' }, behindTone: tone }
+      : {}),
+    rate: stream.out_rate,
+    rateText: rateText(stream.out_rate),
+    behind: lagWords(stream),
+    level: lagLevel(stream),
+    levelTitle: `The furthest consumer has ${count(stream.lag_messages ?? 0)} messages to acknowledge`,
+  };
+}
+
+function outletsOf(
+  account: string,
+  { streams_furthest_behind: streams, streams_with_consumers: all }: AccountOverview,
+): Outlet[] {
+  const outlets = streams
+    .slice(0, all > MOST_OUTLETS ? MOST_OUTLETS - 1 : MOST_OUTLETS)
+    .map((stream) => outletOf(account, stream));
+  const next = streams[outlets.length];
+  if (!next) return outlets;
+  const name = (
+    <Link to="/accounts/$account/consumers" params={{ account }}>
+      {count(all - outlets.length)} other streams
+    </Link>
+  );
+  const behind = lagWords(next).replace('behind', 'at most');
+  return [...outlets, { key: 'others', name, valve: 'open', rate: null, rateText: '', behind, level: null }];
+}
+
+/** What the account's streams take, what they hold, and how far their consumers are behind. */
+export function AccountGauge({
+  id,
+  account,
+  overview,
+}: {
+  id: string;
+  account: Account | undefined;
+  overview: AccountOverview;
+}) {
+  const { in_rate: inflow, bytes: stored, messages } = overview.totals;
+  const limit = account ? storageLimit(account) : -1;
+  const used = account?.usage?.storage_bytes ?? null;
+  const percent = limit > 0 && used !== null ? share(used, limit) : null;
+  const [figure, unit] = rateText(inflow).split('/');
+  return (
+    <FlowGauge
+      label={`Flow of the account: ${inflow === null ? 'rate not yet measured' : `${rate(inflow)} kept by streams`}, ${bytes(stored)} stored`}
+      inflow={{
+        rate: inflow,
+        reading: (
+          <>
+            {figure}
+            {unit ? <span className="unit">msg/{unit}</span> : null}
+          </>
+        ),
+        facts: inflow === null ? 'not sampled yet' : 'kept by streams',
+      }}
+      tank={{
+        percent,
+        title: 'Stored',
+        limits: percent === null ? 'The account sets no limit' : 'Streams and buckets on file',
+        reading: bytesLike(stored, limit),
+        facts: (
+          <>
+            {percent === null || used === null ? null : (
+              <div className="small">
+                {bytes(used) === bytes(stored) ? '' : `${bytesLike(used, limit)} on file `}of {bytes(limit)},{' '}
+                {percent > 0 && percent < 1 ? 'under 1' : Math.floor(percent)}%
+              </div>
+            )}
+            <div className="small">
+              <span className="bold">{shortCount(messages)}</span> messages
+            </div>
+          </>
+        ),
+      }}
+      outlets={outletsOf(id, overview)}
+      outletHead="Stream, furthest behind first"
+      noOutlets="No consumer takes from a stream yet."
+    />
+  );
+}

@@ -1,0 +1,182 @@
+import { createRoute, lazyRouteComponent, redirect } from '@tanstack/react-router';
+import type { Standing } from '../billing/billing-types';
+import { STATES } from '../billing/model/standing';
+import { usageSearch } from '../billing/model/usage-search';
+import { root } from '../root-route';
+
+const org = createRoute({
+  getParentRoute: () => root,
+  path: '/orgs/$org',
+  component: lazyRouteComponent(() => import('../frame/OrgFrame'), 'OrgFrame'),
+});
+
+const limits = createRoute({
+  getParentRoute: () => org,
+  path: '/limits',
+  staticData: { crumb: { text: 'Limits' } },
+  component: lazyRouteComponent(() => import('../billing/LimitsPage'), 'LimitsPage'),
+});
+
+const projects = createRoute({
+  getParentRoute: () => org,
+  path: '/projects',
+  staticData: { crumb: { text: 'Projects' } },
+  component: lazyRouteComponent(() => import('../projects/ProjectsPage'), 'ProjectsPage'),
+});
+
+const signIn = createRoute({
+  getParentRoute: () => org,
+  path: '/sign-in',
+  staticData: { crumb: { text: 'Sign-in' } },
+  component: lazyRouteComponent(() => import('../sign-in/SignInPage'), 'SignInPage'),
+});
+
+const billing = createRoute({
+  getParentRoute: () => org,
+  path: '/billing',
+  staticData: { crumb: { text: 'Billing' } },
+});
+
+const month = createRoute({
+  getParentRoute: () => billing,
+  path: '/',
+  component: lazyRouteComponent(() => import('../billing/MonthPage'), 'MonthPage'),
+});
+
+const usage = createRoute({
+  getParentRoute: () => billing,
+  path: '/usage',
+  staticData: { crumb: { text: 'Usage' } },
+  validateSearch: usageSearch,
+  component: lazyRouteComponent(() => import('../billing/UsagePage'), 'UsagePage'),
+});
+
+const plan = createRoute({
+  getParentRoute: () => billing,
+  path: '/plan',
+  staticData: { crumb: { text: 'Plan' } },
+  component: lazyRouteComponent(() => import('../billing/PlanPage'), 'PlanPage'),
+});
+
+const budgets = createRoute({
+  getParentRoute: () => billing,
+  path: '/budgets',
+  staticData: { crumb: { text: 'Budgets' } },
+  component: lazyRouteComponent(() => import('../billing/BudgetsPage'), 'BudgetsPage'),
+});
+
+const invoices = createRoute({
+  getParentRoute: () => billing,
+  path: '/invoices',
+  staticData: { crumb: { text: 'Invoices' } },
+});
+
+const invoiceList = createRoute({
+  getParentRoute: () => invoices,
+  path: '/',
+  component: lazyRouteComponent(() => import('../billing/InvoicesPage'), 'InvoicesPage'),
+});
+
+const invoice = createRoute({
+  getParentRoute: () => invoices,
+  path: '/$invoice',
+  staticData: { crumb: { text: 'Invoice' } },
+  component: lazyRouteComponent(() => import('../billing/InvoicePage'), 'InvoicePage'),
+});
+
+const details = createRoute({
+  getParentRoute: () => billing,
+  path: '/details',
+  staticData: { crumb: { text: 'Details' } },
+  component: lazyRouteComponent(() => import('../billing/DetailsPage'), 'DetailsPage'),
+});
+
+const orgHome = createRoute({
+  getParentRoute: () => org,
+  path: '/',
+  beforeLoad: ({ params }) => {
+    throw redirect({ to: '/orgs/$org/limits', params, replace: true });
+  },
+});
+
+export const orgRoutes = org.addChildren([
+  projects,
+  orgHome,
+  limits,
+  signIn,
+  billing.addChildren([month, usage, plan, budgets, invoices.addChildren([invoiceList, invoice]), details]),
+]);
+
+const staff = createRoute({
+  getParentRoute: () => root,
+  path: '/staff',
+  component: lazyRouteComponent(() => import('../frame/StaffFrame'), 'StaffFrame'),
+});
+
+const staffHome = createRoute({
+  getParentRoute: () => staff,
+  path: '/',
+  beforeLoad: () => {
+    throw redirect({ to: '/staff/tenants', replace: true });
+  },
+});
+
+const tenants = createRoute({
+  getParentRoute: () => staff,
+  path: '/tenants',
+  staticData: { crumb: { text: 'Tenants' } },
+});
+
+const tenantList = createRoute({
+  getParentRoute: () => tenants,
+  path: '/',
+  validateSearch: (search: Record<string, unknown>): { q?: string; state?: Standing['state'] } => ({
+    q: search.q === undefined || search.q === '' ? undefined : String(search.q),
+    state: (Object.keys(STATES) as Standing['state'][]).find((state) => state === search.state),
+  }),
+  component: lazyRouteComponent(() => import('../staff/TenantsPage'), 'TenantsPage'),
+});
+
+const tenant = createRoute({
+  getParentRoute: () => tenants,
+  path: '/$org',
+  staticData: { crumb: { text: 'Tenant' } },
+  component: lazyRouteComponent(() => import('../staff/TenantPage'), 'TenantPage'),
+});
+
+const capacity = createRoute({
+  getParentRoute: () => staff,
+  path: '/capacity',
+  staticData: { crumb: { text: 'Capacity' } },
+  component: lazyRouteComponent(() => import('../staff/CapacityPage'), 'CapacityPage'),
+});
+
+const balancer = createRoute({
+  getParentRoute: () => staff,
+  path: '/balancer',
+  staticData: { crumb: { text: 'Balancer' } },
+  component: lazyRouteComponent(() => import('../staff/BalancerPage'), 'BalancerPage'),
+});
+
+const reconciliation = createRoute({
+  getParentRoute: () => staff,
+  path: '/reconciliation',
+  staticData: { crumb: { text: 'Reconciliation' } },
+  component: lazyRouteComponent(() => import('../staff/ReconciliationPage'), 'ReconciliationPage'),
+});
+
+const audit = createRoute({
+  getParentRoute: () => staff,
+  path: '/audit',
+  staticData: { crumb: { text: 'Audit log' } },
+  component: lazyRouteComponent(() => import('../staff/StaffAuditPage'), 'StaffAuditPage'),
+});
+
+export const staffRoutes = staff.addChildren([
+  staffHome,
+  tenants.addChildren([tenantList, tenant]),
+  capacity,
+  balancer,
+  reconciliation,
+  audit,
+]);

@@ -1,0 +1,109 @@
+import { Table } from '@mantine/core';
+import { Link } from '@tanstack/react-router';
+import { useState } from 'react';
+import { useRevokeStreamShare, useStreamShares } from '../origins/api';
+import { useTree } from '../api/queries';
+import type { StreamShare } from '../api/types';
+import { useDenied } from '../frame/permissions';
+import { accountName } from './sharing-model';
+import { Ago } from '../ui/Ago';
+import { Button } from '../ui/Button';
+import { DangerDialog } from '../ui/DangerDialog';
+import { noteDone } from '../ui/done-notes';
+import { Listing } from '../ui/Listing';
+import { ShortKey } from '../ui/ShortKey';
+import { type State, StateMark } from '../ui/StateMark';
+import { CopyTerraform } from '../ui/Terraform';
+
+const STATE: Record<StreamShare['state'], [State, string]> = {
+  offered: ['work', 'not accepted yet'],
+  accepted: ['steady', 'accepted'],
+  declined: ['held', 'declined'],
+  expired: ['held', 'ended'],
+};
+
+/** The accounts that may mirror one stream, or any stream of the account. */
+export function StreamShares({ account, stream, empty }: { account: string; stream?: string; empty: React.ReactNode }) {
+  const shares = useStreamShares(account, stream);
+  const tree = useTree().data;
+  const revoke = useRevokeStreamShare();
+  const [revoking, setRevoking] = useState<StreamShare | null>(null);
+  const nameOf = (share: StreamShare) => accountName(share.target_account_id, share.target_public_key, tree);
+  return (
+    <>
+      <Listing query={shares} what="shared streams" columns={['Stream', 'Shared with', 'State']} rows={1} empty={empty}>
+        {(rows) => (
+          <Table aria-label="Streams that this account shares">
+            <Table.Thead>
+              <Table.Tr>
+                <Table.Th>Stream</Table.Th>
+                <Table.Th>Shared with</Table.Th>
+                <Table.Th>State</Table.Th>
+                <Table.Th className="num from-desk">Ends</Table.Th>
+                <Table.Th>
+                  <span className="vh">Actions</span>
+                </Table.Th>
+              </Table.Tr>
+            </Table.Thead>
+            <Table.Tbody>
+              {rows.map((share) => (
+                <Row key={share.id} share={share} target={nameOf(share)} onRevoke={() => setRevoking(share)} />
+              ))}
+            </Table.Tbody>
+          </Table>
+        )}
+      </Listing>
+      {revoking ? (
+        <DangerDialog
+          opened
+          onClose={() => setRevoking(null)}
+          act="Revoke share"
+          title="Revoke share of"
+          name={revoking.stream}
+          impact={[{ what: 'Shared with', figure: nameOf(revoking) }]}
+          consequence="That account’s mirrors and sources stall. They keep what they have copied."
+          onConfirm={async () => {
+            await revoke.mutateAsync(revoking);
+            noteDone(`Share of ${revoking.stream} revoked.`);
+          }}
+        />
+      ) : null}
+    </>
+  );
+}
+
+function Row({ share, target, onRevoke }: { share: StreamShare; target: string; onRevoke: () => void }) {
+  const no = useDenied('sharing:write');
+  const [state, word] = STATE[share.state];
+  const what = `share of ${share.stream} with ${target}`;
+  return (
+    <Table.Tr>
+      <Table.Td>
+        <Link
+          className="resource"
+          to="/accounts/$account/streams/$stream"
+          params={{ account: share.account_id, stream: share.stream }}
+        >
+          {share.stream}
+        </Link>
+      </Table.Td>
+      <Table.Td>
+        <ShortKey text={share.target_public_key} what={`public key of ${target}`}>
+          {target}
+        </ShortKey>
+      </Table.Td>
+      <Table.Td>
+        <StateMark state={state}>{word}</StateMark>
+      </Table.Td>
+      <Table.Td className="num ink2 from-desk">{share.expires_at ? <Ago time={share.expires_at} /> : 'never'}</Table.Td>
+      <Table.Td className="num">
+        <span className="line row-actions">
+          <CopyTerraform kind="stream_share" object={share} what={what} size="compact" />
+          <Button size="compact" look="danger" aria-label={`Revoke ${what}`} blocked={no} onClick={onRevoke}>
+            Revoke
+          </Button>
+        </span>
+      </Table.Td>
+    </Table.Tr>
+  );
+}

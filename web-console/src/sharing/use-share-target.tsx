@@ -1,0 +1,88 @@
+import { useState } from 'react';
+import { useTree } from '../api/queries';
+import type { FormUnit } from '../lib/duration';
+import { lifeDuration, lifeProblem } from '../lib/scopes';
+import { Choice } from '../ui/Field';
+import { CheckField, PlainField, SelectField } from '../ui/FormFields';
+import { DurationField } from '../ui/TypedFields';
+
+/** The fields that say which account gets a share and for how long. `taken` has the ids of those that have one. */
+export function useShareTarget(owner: string, taken: readonly (string | null)[]) {
+  const tree = useTree().data ?? [];
+  const org = tree.find(({ account }) => account.id === owner)?.org.id;
+  const ours = tree.filter((entry) => entry.org.id === org && entry.account.id !== owner);
+  const free = ours.filter(({ account }) => !taken.includes(account.id));
+  const [to, setTo] = useState<'own' | 'other'>(ours.length ? 'own' : 'other');
+  const [target, setTarget] = useState('');
+  const [key, setKey] = useState('');
+  const [accept, setAccept] = useState(true);
+  const [ends, setEnds] = useState(false);
+  const [life, setLife] = useState('90');
+  const [unit, setUnit] = useState<FormUnit>('days');
+  const keyWrong =
+    key && !/^A[A-Z2-7]{55}$/.test(key) ? 'A public account key is 56 characters long and starts with A.' : null;
+  const lifeWrong = ends ? lifeProblem(life, unit, 3650) : null;
+  const needed =
+    to === 'own' ? (target ? null : 'Choose an account.') : key ? keyWrong : 'The public key of the account is needed.';
+  const first = free.length
+    ? 'Choose'
+    : ours.length
+      ? 'Every account has a share already'
+      : 'You have no other account';
+  const fields = (
+    <>
+      <Choice
+        label="With"
+        value={to}
+        onChange={setTo}
+        options={[
+          { value: 'own', label: 'An account of ours' },
+          { value: 'other', label: 'An account of another organisation' },
+        ]}
+      />
+      {to === 'own' ? (
+        <>
+          <SelectField
+            label="Account"
+            mono
+            value={target}
+            onChange={setTarget}
+            options={[
+              { value: '', label: first },
+              ...free.map(({ account, project }) => ({ value: account.id, label: `${account.name}, ${project.name}` })),
+            ]}
+          />
+          <CheckField checked={accept} onChange={setAccept} text="Accept at once in its name" />
+        </>
+      ) : (
+        <PlainField
+          label="Public key of the account"
+          mono
+          value={key}
+          onChange={setKey}
+          error={keyWrong}
+          placeholder="A…"
+          help="Its people find it under Connect."
+        />
+      )}
+      <CheckField checked={ends} onChange={setEnds} text="It ends by itself" />
+      {ends ? (
+        <DurationField
+          label="Ends after"
+          placeholder=""
+          value={life}
+          unit={unit}
+          error={lifeWrong}
+          onChange={setLife}
+          onUnit={setUnit}
+          help="Nothing is shared after that."
+        />
+      ) : null}
+    </>
+  );
+  const body = () => ({
+    ...(to === 'own' ? { target_account_id: target, auto_accept: accept } : { target_public_key: key }),
+    ...(ends ? { expires_in: lifeDuration(life, unit) } : {}),
+  });
+  return { fields, body, blocked: needed ?? lifeWrong, acceptedAtOnce: to === 'own' && accept };
+}

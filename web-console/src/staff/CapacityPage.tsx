@@ -1,0 +1,98 @@
+import type { Capacity } from '../billing/billing-types';
+import { useCapacity } from './api';
+import { isSize, PLAN_LIMITS } from '../billing/model/limits';
+import { bytes, count, plural } from '../lib/format';
+import { LevelRow } from '../ui/LevelRow';
+import { PageHead, Section } from '../ui/Page';
+import { BillingRead } from '../billing/parts';
+
+type Node = Capacity['nodes'][number];
+
+const STORES = [
+  { kind: 'storage', label: 'Storage on file' },
+  { kind: 'memory', label: 'Storage in memory' },
+] as const;
+
+function NodeLevels({ node }: { node: Node }) {
+  return (
+    <Section
+      title={<span className="mono">{node.name}</span>}
+      aside={`${node.zone ? `zone ${node.zone}, ` : ''}${plural(node.connections, 'connection')}`}
+    >
+      <div className="pair stacks">
+        {STORES.map(({ kind, label }) => {
+          const [most, reserved, used] = [
+            node[`${kind}_bytes`],
+            node[`${kind}_reserved_bytes`],
+            node[`${kind}_used_bytes`],
+          ];
+          return (
+            <LevelRow key={kind} name={label} percent={most > 0 ? (Math.max(used, reserved) / most) * 100 : 0}>
+              {bytes(used)} used and {bytes(reserved)} reserved{most > 0 ? ` of ${bytes(most)}` : ', no limit'}
+            </LevelRow>
+          );
+        })}
+      </div>
+    </Section>
+  );
+}
+
+function Allocation({ capacity: { nodes, allocated, unlimited_tenants: unlimited } }: { capacity: Capacity }) {
+  const inCluster = (name: string) => {
+    if (name !== 'storage_bytes' && name !== 'memory_bytes') return null;
+    return nodes.some((node) => node[name] < 0)
+      ? 'no limit'
+      : bytes(nodes.reduce((sum, node) => sum + BigInt(node[name]), 0n));
+  };
+  return (
+    <Section
+      first
+      title="Handed out to accounts"
+      aside={unlimited ? `not counting ${plural(unlimited, 'tenant')} without a limit` : null}
+    >
+      <table>
+        <caption className="vh">Limits handed out, and what the nodes have</caption>
+        <thead>
+          <tr>
+            <th>Limit</th>
+            <th className="num">Handed out</th>
+            <th className="num">The nodes have</th>
+          </tr>
+        </thead>
+        <tbody>
+          {PLAN_LIMITS.filter(({ name }) => name in allocated).map(({ name, label }) => (
+            <tr key={name}>
+              <td>{label}</td>
+              <td className="num">{(isSize(name) ? bytes : count)(allocated[name] ?? 0)}</td>
+              <td className="num ink2">{inCluster(name)}</td>
+            </tr>
+          ))}
+        </tbody>
+      </table>
+    </Section>
+  );
+}
+
+export function CapacityPage() {
+  return (
+    <div className="narrow-page">
+      <PageHead
+        tab="Capacity"
+        title="Capacity"
+        facts={
+          <span>What tenants may use, and how full each node is. A bar shows the larger of used and reserved.</span>
+        }
+      />
+      <BillingRead query={useCapacity()} what="the capacity">
+        {(capacity) => (
+          <>
+            <Allocation capacity={capacity} />
+            {capacity.nodes.map((node) => (
+              <NodeLevels key={node.name} node={node} />
+            ))}
+          </>
+        )}
+      </BillingRead>
+    </div>
+  );
+}

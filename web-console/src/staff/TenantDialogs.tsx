@@ -1,0 +1,114 @@
+import { useState } from 'react';
+import type { Tenant } from '../billing/billing-types';
+import { api } from '../api/client';
+import { useAllPlans } from './api';
+import { asApiError } from '../api/error';
+import { money } from '../lib/money';
+import { ErrorLine } from '../ui/ErrorPanel';
+import { Choice } from '../ui/Field';
+import { SelectField } from '../ui/FormFields';
+import { StaffDialog } from './parts';
+
+export interface TenantDialogProps {
+  tenant: Tenant;
+  onClose: () => void;
+}
+
+const REASONS = [
+  { value: 'abuse', label: 'Abuse' },
+  { value: 'legal', label: 'Legal' },
+  { value: 'other', label: 'Other' },
+] as const;
+
+export function SuspendDialog({ tenant, onClose }: TenantDialogProps) {
+  const [reason, setReason] = useState<(typeof REASONS)[number]['value']>('other');
+  return (
+    <StaffDialog
+      danger
+      act="Suspend tenant"
+      lead={`All clients of ${tenant.name} are closed and refused until staff restore it. Its data is kept.`}
+      content={reason}
+      onClose={onClose}
+      send={async (note, header) => {
+        await api.POST('/v1/staff/tenants/{org}/actions/suspend', {
+          params: { path: { org: tenant.id }, header },
+          body: { reason, note },
+        });
+        return `${tenant.name} is suspended.`;
+      }}
+    >
+      <Choice
+        short
+        label="Reason"
+        value={reason}
+        options={REASONS}
+        onChange={setReason}
+        help="The tenant and its clients are told this."
+      />
+    </StaffDialog>
+  );
+}
+
+export function RestoreDialog({ tenant, onClose }: TenantDialogProps) {
+  return (
+    <StaffDialog
+      act="Restore tenant"
+      lead={`Ends the suspension of ${tenant.name} by staff. Restrictions for unpaid invoices or budgets stay.`}
+      onClose={onClose}
+      send={async (note, header) => {
+        await api.POST('/v1/staff/tenants/{org}/actions/restore', {
+          params: { path: { org: tenant.id }, header },
+          body: { note },
+        });
+        return `${tenant.name} is restored.`;
+      }}
+    />
+  );
+}
+
+export function AssignPlanDialog({ tenant, onClose }: TenantDialogProps) {
+  const plans = useAllPlans(tenant.currency);
+  const [plan, setPlan] = useState('');
+  const options = (plans.data?.data ?? []).map(({ key, name, price, currency }) => ({
+    value: key,
+    label: `${name}, ${money(price, currency)} a month`,
+  }));
+  return (
+    <StaffDialog
+      act="Assign plan"
+      lead={`${tenant.name} is on ${tenant.plan.name}. The new plan holds at once, even if the tenant is over its limits. The next monthly invoice settles the fees.`}
+      problem={plan ? undefined : 'Choose a plan.'}
+      content={plan}
+      onClose={onClose}
+      send={async (note) => {
+        await api.PUT('/v1/staff/tenants/{org}/plan', { params: { path: { org: tenant.id } }, body: { plan, note } });
+        return `The plan of ${tenant.name} is changed.`;
+      }}
+    >
+      <SelectField
+        label="Plan"
+        value={plan}
+        onChange={setPlan}
+        options={[{ value: '', label: 'Choose a plan' }, ...options]}
+      />
+      {plans.error ? <ErrorLine error={asApiError(plans.error)} /> : null}
+    </StaffDialog>
+  );
+}
+
+export function VerifyTaxIdDialog({ tenant, onClose }: TenantDialogProps) {
+  return (
+    <StaffDialog
+      act="Mark tax ID as valid"
+      lead={`Check it in the register of its country first. It decides the tax on the invoices of ${tenant.name}.`}
+      onClose={onClose}
+      send={async (note, header) => {
+        await api.POST('/v1/staff/tenants/{org}/actions/verify-tax-id', {
+          params: { path: { org: tenant.id }, header },
+          body: { note },
+        });
+        return 'The tax ID is marked as valid.';
+      }}
+    />
+  );
+}

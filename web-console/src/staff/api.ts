@@ -1,0 +1,47 @@
+import { useBillingList, useBillingQuery } from '../billing/billing-query';
+import type { Standing } from '../billing/billing-types';
+import { api, body } from '../api/client';
+import { useLiveInterval } from '../api/queries';
+import type { components } from '../api/schema';
+import { useQuery } from '../api/use-query';
+
+export type BalancerPlan = components['schemas']['BalancerPlan'];
+
+export function useTenants(filter: { query?: string; state?: Standing['state'] }) {
+  return useBillingList(['tenants', filter], (page) =>
+    api.GET('/v1/staff/tenants', { params: { query: { ...filter, ...page } } }),
+  );
+}
+
+export function useTenant(org: string) {
+  return useBillingQuery(['tenant', org], () => api.GET('/v1/staff/tenants/{org}', { params: { path: { org } } }));
+}
+
+export function useAllPlans(currency: string) {
+  return useBillingQuery(['all-plans', currency], () =>
+    api.GET('/v1/staff/plans', { params: { query: { currency } } }),
+  );
+}
+
+export function useCapacity() {
+  return useBillingQuery(['capacity'], () => api.GET('/v1/staff/capacity'));
+}
+
+export function useClusters() {
+  return useQuery({
+    queryKey: ['staff-clusters'],
+    queryFn: async () => body(await api.GET('/v1/staff/clusters')).clusters,
+    refetchInterval: useLiveInterval(),
+  });
+}
+
+export function useReconciliation() {
+  return useBillingQuery(['reconciliation'], () => api.GET('/v1/staff/reconciliation'));
+}
+
+/** What staff did to one tenant, or to all. */
+export function useStaffAudit(org?: string) {
+  return useBillingList(['staff-audit', org], (page) =>
+    api.GET('/v1/staff/audit', { params: { query: { org_id: org, ...page } } }),
+  );
+}

@@ -1,0 +1,64 @@
+import type { Account, UpdateImpact } from '../api/types';
+import type { DryRunState } from '../api/use-dry-run';
+import { jetStream } from '../lib/account-words';
+import { bytes, bytesOf, share } from '../lib/format';
+import { type StreamForm, streamSentence, toConfig } from './stream-model';
+import { CodeTabs, type CodeTab } from '../ui/Code';
+import { LevelTube } from '../ui/LevelTube';
+import { streamReadings } from './stream-form';
+import { allRead } from '../lib/typed/reading';
+import { DryRunImpact } from './DryRunImpact';
+import { FullStreamRows } from './FullStreamRows';
+
+interface Props {
+  form: StreamForm;
+  account: Account | undefined;
+  dryRun: DryRunState<{ impact?: UpdateImpact }>;
+  tabs: readonly CodeTab[];
+}
+
+/** What pressing the button will do, said in words, figures and code. */
+export function StreamAside({ form, account, dryRun, tabs }: Props) {
+  const size = toConfig(form).max_bytes ?? -1;
+  const read = allRead(streamReadings(form));
+  const limit = account ? jetStream(account)[form.storage === 'file' ? 'storage_bytes' : 'memory_bytes'] : -1;
+  const used = account?.usage ? (form.storage === 'file' ? account.usage.storage_bytes : account.usage.memory_bytes) : null;
+  return (
+    <aside>
+      <div className="label">What this will do</div>
+      <p style={{ fontSize: 'var(--t-lg)', lineHeight: '24px', margin: '4px 0 14px' }} aria-live="polite">
+        {streamSentence(form)}
+      </p>
+      <DryRunImpact dryRun={dryRun} things="messages">
+        <table>
+          <caption className="vh">Impact</caption>
+          <tbody>
+            <tr>
+              <td className="ink2">Largest it can grow</td>
+              <td className="num">{!read ? '–' : size < 0 ? 'no limit of its own' : bytes(size)}</td>
+            </tr>
+            {used !== null ? (
+              <tr>
+                <td className="ink2">{form.storage === 'file' ? 'Account storage now' : 'Account memory now'}</td>
+                <td className="num">
+                  {limit >= 0 ? (
+                    <span className="line" style={{ justifyContent: 'flex-end' }}>
+                      <span style={{ width: 74 }}>
+                        <LevelTube percent={share(used, limit)} />
+                      </span>
+                      {bytesOf(used, limit)}
+                    </span>
+                  ) : (
+                    `${bytes(used)}, no limit`
+                  )}
+                </td>
+              </tr>
+            ) : null}
+            {account && read ? <FullStreamRows org={account.organization_id} maxBytes={size} replicas={toConfig(form).num_replicas ?? 1} storage={form.storage} accountLimit={limit} /> : null}
+          </tbody>
+        </table>
+      </DryRunImpact>
+      <CodeTabs tabs={read ? tabs : []} label="The same as code" />
+    </aside>
+  );
+}
