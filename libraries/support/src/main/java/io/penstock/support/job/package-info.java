@@ -1,0 +1,2 @@
+/** Background work that is retried until it succeeds. */
+package io.penstock.support.job;

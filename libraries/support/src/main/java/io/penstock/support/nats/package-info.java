@@ -1,0 +1,2 @@
+/** What the services' connections to the broker share. */
+package io.penstock.support.nats;
