@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.penstock.controlplane.platform.problem.ErrorCode;
+import io.penstock.support.problem.ErrorCode;
 import io.penstock.controlplane.platform.web.Public;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Self;

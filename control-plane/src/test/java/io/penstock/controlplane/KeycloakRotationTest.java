@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.people.identity.PasswordSignIn;
 import io.penstock.controlplane.people.identity.Sessions;
 import io.penstock.controlplane.people.identity.UserDirectory;
-import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.support.web.Etags;
 import io.penstock.controlplane.platform.web.Secrets;
 import io.penstock.controlplane.testing.Browser;
 import io.penstock.controlplane.testing.KeycloakProfile;

@@ -2,8 +2,8 @@ package io.penstock.controlplane.testing;
 
 import io.penstock.controlplane.people.sso.IdentityBroker;
 import io.penstock.controlplane.people.sso.Provider;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.quarkus.arc.Unremovable;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.inject.Singleton;

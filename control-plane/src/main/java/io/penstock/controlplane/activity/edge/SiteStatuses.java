@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.activity.connection.ConnectionViews;
 import io.penstock.controlplane.clients.broker.Statuses;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.streams.stream.ExternalSources;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;

@@ -3,7 +3,7 @@ package io.penstock.controlplane.activity.edge;
 import io.penstock.controlplane.clients.region.Region;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.support.web.Etags;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.provisioning.credential.UserKeys;
 import io.penstock.controlplane.tenants.account.AccountEntity;

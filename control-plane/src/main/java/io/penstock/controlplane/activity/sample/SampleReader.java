@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.penstock.controlplane.activity.connection.AccountTraffic;
 import io.penstock.controlplane.clients.broker.JetStream;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import io.penstock.controlplane.streams.stream.StreamRecords;

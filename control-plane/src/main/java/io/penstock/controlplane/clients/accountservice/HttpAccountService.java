@@ -7,8 +7,8 @@ import io.penstock.controlplane.clients.accountservice.AccountServiceApi.Credent
 import io.penstock.controlplane.clients.accountservice.AccountServiceApi.LedgerPage;
 import io.penstock.controlplane.clients.accountservice.AccountServiceApi.RevokeRequest;
 import io.penstock.controlplane.clients.accountservice.AccountServiceApi.Rotation;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.statement.StatementSecret;
 import io.penstock.support.tls.OutgoingTls;
 import io.quarkus.rest.client.reactive.QuarkusRestClientBuilder;

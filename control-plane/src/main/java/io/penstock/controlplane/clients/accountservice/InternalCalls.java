@@ -1,7 +1,7 @@
 package io.penstock.controlplane.clients.accountservice;
 
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.mutiny.Uni;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.clients.billing;
 
 import io.penstock.controlplane.clients.accountservice.AccountService.Reason;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.ws.rs.core.HttpHeaders;
 import java.time.Duration;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.clients.broker;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 
 /** What the broker's error codes mean to a user of the API. */
 final class BrokerErrors {

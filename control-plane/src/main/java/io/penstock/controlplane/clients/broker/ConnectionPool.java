@@ -2,7 +2,7 @@ package io.penstock.controlplane.clients.broker;
 
 import io.nats.client.Connection;
 import io.penstock.controlplane.clients.accountservice.AccountService.ManagementCredential;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -2,8 +2,8 @@ package io.penstock.controlplane.clients.broker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 
 /** Settings that the control plane keeps in a stream's metadata for the broker to enforce. The API hides their keys. Pure. */
 public enum MetadataFlag {

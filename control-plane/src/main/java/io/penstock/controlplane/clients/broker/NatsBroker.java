@@ -1,5 +1,6 @@
 package io.penstock.controlplane.clients.broker;
 
+import io.penstock.support.nats.QuietErrors;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nats.client.Connection;
@@ -12,8 +13,8 @@ import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.accountservice.AccountService.ManagementCredential;
 import io.penstock.controlplane.clients.broker.Broker.Node;
 import io.penstock.controlplane.clients.region.BrokerAddresses;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.support.tls.OutgoingTls;
 import io.quarkus.scheduler.Scheduled;

@@ -1,7 +1,7 @@
 package io.penstock.controlplane.clients.broker;
 
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.penstock.controlplane.platform.web.Durations;
-import io.penstock.controlplane.platform.web.Etags;
-import io.penstock.controlplane.platform.web.JsonSettings;
+import io.penstock.support.web.Etags;
+import io.penstock.support.web.ApiJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -146,7 +146,7 @@ public final class Views {
     public static JsonNode time(JsonNode broker) {
         try {
             Instant time = OffsetDateTime.parse(broker.asText()).toInstant();
-            return time.isBefore(NO_TIME) ? NODES.nullNode() : TextNode.valueOf(JsonSettings.format(time));
+            return time.isBefore(NO_TIME) ? NODES.nullNode() : TextNode.valueOf(ApiJson.format(time));
         } catch (DateTimeParseException notATime) {
             return NODES.nullNode();
         }

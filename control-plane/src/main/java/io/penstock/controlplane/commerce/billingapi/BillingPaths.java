@@ -1,6 +1,6 @@
 package io.penstock.controlplane.commerce.billingapi;
 
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 

@@ -2,9 +2,9 @@ package io.penstock.controlplane.commerce.billingapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.billing.Billing;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
-import io.penstock.controlplane.platform.problem.ProblemException.InvalidParameter;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.problem.ProblemException.InvalidParameter;
 import jakarta.ws.rs.core.HttpHeaders;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -2,8 +2,8 @@ package io.penstock.controlplane.commerce.billingapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Bodies;

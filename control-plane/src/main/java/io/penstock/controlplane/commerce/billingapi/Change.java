@@ -1,7 +1,7 @@
 package io.penstock.controlplane.commerce.billingapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import java.util.Map;
 
 /**

@@ -2,8 +2,8 @@ package io.penstock.controlplane.commerce.billingapi;
 
 import io.penstock.controlplane.clients.accountservice.AccountService.Reason;
 import io.penstock.controlplane.clients.billing.Billing;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.web.Public;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.smallrye.common.annotation.RunOnVirtualThread;

@@ -1,6 +1,6 @@
 package io.penstock.controlplane.commerce.billingapi;
 
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.HashMap;

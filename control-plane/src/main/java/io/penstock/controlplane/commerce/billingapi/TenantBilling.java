@@ -3,7 +3,7 @@ package io.penstock.controlplane.commerce.billingapi;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.billing.Billing;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;

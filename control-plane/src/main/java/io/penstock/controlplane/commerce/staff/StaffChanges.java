@@ -5,7 +5,7 @@ import io.penstock.controlplane.commerce.billingapi.BillingPaths;
 import io.penstock.controlplane.commerce.billingapi.Change;
 import io.penstock.controlplane.commerce.billingapi.Forwarding;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.tenants.org.OrganizationRepository;
 import jakarta.inject.Singleton;

@@ -1,7 +1,7 @@
 package io.penstock.controlplane.delivery.deadletter;
 
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import java.util.List;
 
 /** Which dead letters an action is for. */

@@ -3,7 +3,7 @@ package io.penstock.controlplane.monitoring.advisor;
 import io.penstock.controlplane.activity.connection.ConnectedKeys;
 import io.penstock.controlplane.activity.edge.EdgeSiteStates;
 import io.penstock.controlplane.activity.sample.Sample;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.provisioning.credential.IssuanceEntity;

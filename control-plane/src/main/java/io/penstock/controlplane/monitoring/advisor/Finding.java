@@ -1,7 +1,7 @@
 package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.support.web.Etags;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;

@@ -2,12 +2,12 @@ package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.support.web.Etags;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;

@@ -1,7 +1,7 @@
 package io.penstock.controlplane.monitoring.advisor;
 
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.web.Durations;
 import java.time.Duration;
 

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import java.time.Duration;
 
 /** An account's windows and thresholds; {@link AdvisorResource.AdvisorSettings} is their form in the API. */

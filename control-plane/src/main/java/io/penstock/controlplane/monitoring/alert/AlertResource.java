@@ -4,7 +4,7 @@ import io.penstock.controlplane.monitoring.advisor.Codes;
 import io.penstock.controlplane.monitoring.advisor.FindingKind;
 import io.penstock.controlplane.monitoring.advisor.StoredJson;
 import io.penstock.controlplane.monitoring.advisor.Target;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Paging;

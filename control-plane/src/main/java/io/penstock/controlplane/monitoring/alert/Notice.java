@@ -3,7 +3,7 @@ package io.penstock.controlplane.monitoring.alert;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.penstock.controlplane.monitoring.advisor.Codes;
 import io.penstock.controlplane.monitoring.advisor.Figures;
-import io.penstock.controlplane.platform.web.JsonSettings;
+import io.penstock.support.web.ApiJson;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -38,7 +38,7 @@ record Notice(
             return List.of("This is a test. Alerts that are sent to this channel arrive like this one.");
         }
         String rule = "Rule " + alert.ruleName() + " of the account " + accountName + " fired at "
-                + JsonSettings.format(alert.firedAt()) + ".";
+                + ApiJson.format(alert.firedAt()) + ".";
         if (alert.resolution() == null) {
             return List.of(alert.detail(), rule);
         }

@@ -3,7 +3,7 @@ package io.penstock.controlplane.monitoring.alert;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.platform.web.JsonSettings;
+import io.penstock.support.web.ApiJson;
 import java.util.List;
 
 /** Writes a notice in the formats of Slack and PagerDuty. Pure. */
@@ -43,7 +43,7 @@ final class NoticeFormats {
                 .put("summary", cut(notice.subject(), MAX_PAGERDUTY_SUMMARY_CHARACTERS))
                 .put("source", alert == null ? "Penstock" : notice.accountName())
                 .put("severity", alert == null ? "info" : "error")
-                .put("timestamp", JsonSettings.format(notice.timestamp()));
+                .put("timestamp", ApiJson.format(notice.timestamp()));
         if (alert != null) {
             payload.put("component", alert.target().words())
                     .put("class", alert.kind())

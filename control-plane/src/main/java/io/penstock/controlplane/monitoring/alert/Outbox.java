@@ -2,8 +2,8 @@ package io.penstock.controlplane.monitoring.alert;
 
 import io.penstock.controlplane.monitoring.advisor.StoredJson;
 import io.penstock.controlplane.platform.mail.Mails;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import jakarta.enterprise.context.ApplicationScoped;

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.monitoring.alert;
 
 import io.penstock.controlplane.monitoring.advisor.Codes;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import java.time.Clock;

@@ -8,7 +8,7 @@ import io.penstock.controlplane.monitoring.advisor.Codes;
 import io.penstock.controlplane.monitoring.advisor.FindingKind;
 import io.penstock.controlplane.monitoring.advisor.SampleIndex;
 import io.penstock.controlplane.monitoring.advisor.Target;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.Collections;

@@ -3,7 +3,7 @@ package io.penstock.controlplane.monitoring.history;
 import io.penstock.controlplane.activity.sample.Sample;
 import io.penstock.controlplane.activity.sample.SampleBounds;
 import io.penstock.controlplane.activity.sample.SampleReader;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;

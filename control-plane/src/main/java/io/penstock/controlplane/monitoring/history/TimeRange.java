@@ -1,7 +1,7 @@
 package io.penstock.controlplane.monitoring.history;
 
 import io.penstock.controlplane.commerce.billingapi.Times;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.web.Durations;
 import java.time.Duration;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package io.penstock.controlplane.monitoring.summary;
 
 import io.penstock.controlplane.activity.sample.ConsumerSummary;
 import io.penstock.controlplane.activity.sample.Health;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.penstock.controlplane.monitoring.summary;
 
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.TreeSet;

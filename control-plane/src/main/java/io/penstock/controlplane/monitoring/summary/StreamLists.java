@@ -1,7 +1,7 @@
 package io.penstock.controlplane.monitoring.summary;
 
 import io.penstock.controlplane.activity.sample.StreamSummary;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import java.util.Arrays;
 import java.util.Comparator;

@@ -2,8 +2,8 @@ package io.penstock.controlplane.people.gate;
 
 import io.penstock.controlplane.people.identity.Csrf;
 import io.penstock.controlplane.people.identity.Identities;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.SignIn;
 import io.penstock.controlplane.platform.tenancy.Tenancy;

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.people.identity;
 
 import io.penstock.controlplane.people.secondfactor.SecondFactors;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.SignIn;
 import io.penstock.controlplane.platform.web.Outages;

@@ -1,12 +1,12 @@
 package io.penstock.controlplane.people.identity;
 
 import io.penstock.controlplane.people.identity.PasswordResetResource.PasswordResetDone;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Background;
-import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.support.web.Etags;
 import io.penstock.controlplane.platform.web.PersistentMacs;
 import io.penstock.controlplane.platform.web.Secrets;
 import jakarta.enterprise.context.ApplicationScoped;

@@ -2,7 +2,7 @@ package io.penstock.controlplane.people.identity;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import jakarta.inject.Singleton;
 import jakarta.ws.rs.core.NewCookie;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.penstock.controlplane.people.secondfactor;
 
 import com.eatthepath.otp.HmacOneTimePasswordGenerator;
 import com.google.common.io.BaseEncoding;
-import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.support.web.Etags;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.security.InvalidKeyException;

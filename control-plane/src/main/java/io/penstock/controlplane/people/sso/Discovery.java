@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.monitoring.webhook.WebhookUrl;
 import io.penstock.controlplane.monitoring.webhook.Webhooks;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.inject.Singleton;
 
 /** Reads a provider's discovery document. It and the endpoints that it names must pass the webhooks' address check. */

@@ -1,7 +1,7 @@
 package io.penstock.controlplane.platform.audit;
 
-import io.penstock.controlplane.platform.web.Etags;
-import io.penstock.controlplane.platform.web.JsonSettings;
+import io.penstock.support.web.Etags;
+import io.penstock.support.web.ApiJson;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
@@ -24,7 +24,7 @@ public final class AuditChain {
             event.id,
             event.orgId,
             event.seq,
-            JsonSettings.format(event.time),
+            ApiJson.format(event.time),
             event.actorKind,
             event.actorId,
             event.actorName,

@@ -1,7 +1,7 @@
 package io.penstock.controlplane.platform.audit;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.RequestInfo;

@@ -1,7 +1,7 @@
 package io.penstock.controlplane.platform.tenancy;
 
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 
 /**
  * The one organisation that a transaction works for, who works, and what they may. `projectId` is that of the object asked for, null for

@@ -1,7 +1,7 @@
 package io.penstock.controlplane.platform.tenancy;
 
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;

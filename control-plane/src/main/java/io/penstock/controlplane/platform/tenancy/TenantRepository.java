@@ -1,6 +1,6 @@
 package io.penstock.controlplane.platform.tenancy;
 
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.quarkus.hibernate.orm.panache.PanacheRepositoryBase;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.penstock.controlplane.platform.web;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Window;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.ws.rs.core.UriInfo;

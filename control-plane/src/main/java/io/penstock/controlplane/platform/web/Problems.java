@@ -1,7 +1,8 @@
 package io.penstock.controlplane.platform.web;
 
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemCode;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.quarkus.security.AuthenticationFailedException;
 import io.quarkus.security.ForbiddenException;
 import io.quarkus.security.UnauthorizedException;
@@ -44,7 +45,7 @@ public class Problems {
 
     /** Renders without answering, for the store of idempotent answers. */
     public static Body body(ProblemException problem, String path, String requestId) {
-        ErrorCode code = problem.code();
+        ProblemCode code = problem.code();
         return new Body(
                 DOCS + code.code(),
                 code.title(),

@@ -2,12 +2,12 @@ package io.penstock.controlplane.provisioning.accountapi;
 
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.support.web.Etags;
 import io.penstock.controlplane.provisioning.credential.UserRepository;
 import io.penstock.controlplane.provisioning.sharing.AccountSharing;
 import io.penstock.controlplane.provisioning.sharing.ShareRepository;

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.provisioning.accountapi;
 
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
-import io.penstock.controlplane.platform.problem.ProblemException.InvalidParameter;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.problem.ProblemException.InvalidParameter;
 import io.penstock.controlplane.tenants.account.AccountLimits;
 import io.penstock.controlplane.tenants.account.DefaultLimits;
 import java.util.ArrayList;

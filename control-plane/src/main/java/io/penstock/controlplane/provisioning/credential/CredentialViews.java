@@ -1,7 +1,7 @@
 package io.penstock.controlplane.provisioning.credential;
 
 import io.penstock.claims.RateLimits;
-import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.support.web.Etags;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.account.Accounts;
 import io.penstock.controlplane.tenants.account.SyncView;

@@ -4,14 +4,14 @@ import io.penstock.claims.KeyType;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Bodies;
 import io.penstock.controlplane.platform.web.Idempotency;
-import io.penstock.controlplane.platform.web.JsonSettings;
+import io.penstock.support.web.ApiJson;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
@@ -134,7 +134,7 @@ public class RevocationResource {
                         scope,
                         "revocation.created",
                         path(account, form.publicKey()),
-                        Map.of("before", JsonSettings.format(before), "reason", reason));
+                        Map.of("before", ApiJson.format(before), "reason", reason));
                 return null;
             });
             Revocation made = view(account, find(account, form.publicKey()));
@@ -163,9 +163,9 @@ public class RevocationResource {
         if (there.validUntil() != null) {
             throw ProblemException.of(
                             ErrorCode.STATE_CONFLICT,
-                            "A JWT of this key would be good again until " + JsonSettings.format(there.validUntil())
+                            "A JWT of this key would be good again until " + ApiJson.format(there.validUntil())
                                     + ". Until then the revocation stays.")
-                    .param("valid_until", JsonSettings.format(there.validUntil()));
+                    .param("valid_until", ApiJson.format(there.validUntil()));
         }
         if (dryRun) {
             return Response.ok(DryRuns.action(Map.of())).build();

@@ -1,6 +1,6 @@
 package io.penstock.controlplane.provisioning.credential;
 
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.TenantRepository;
 import jakarta.enterprise.context.ApplicationScoped;

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.provisioning.credential;
 
 import io.penstock.claims.RateLimits;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import java.util.List;
 
 /** Tags of a user, kept as one text with line ends between. */

@@ -3,8 +3,8 @@ package io.penstock.controlplane.provisioning.sharing;
 import io.penstock.claims.ActivationClaims;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import java.time.Instant;
 

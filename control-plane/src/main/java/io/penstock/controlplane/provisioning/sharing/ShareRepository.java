@@ -1,6 +1,6 @@
 package io.penstock.controlplane.provisioning.sharing;
 
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.TenantRepository;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.tenants.account.AccountEntity;

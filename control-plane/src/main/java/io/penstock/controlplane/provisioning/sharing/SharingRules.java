@@ -1,9 +1,9 @@
 package io.penstock.controlplane.provisioning.sharing;
 
 import io.penstock.claims.ShareOverlap;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
-import io.penstock.controlplane.platform.problem.ProblemException.InvalidParameter;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.problem.ProblemException.InvalidParameter;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;

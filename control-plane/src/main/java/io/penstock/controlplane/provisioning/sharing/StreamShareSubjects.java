@@ -1,6 +1,6 @@
 package io.penstock.controlplane.provisioning.sharing;
 
-import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.support.web.Etags;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;

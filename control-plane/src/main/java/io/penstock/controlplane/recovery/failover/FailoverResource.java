@@ -1,8 +1,8 @@
 package io.penstock.controlplane.recovery.failover;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Bodies;
 import io.penstock.controlplane.platform.web.Idempotency;

@@ -7,8 +7,8 @@ import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.streams.stream.StreamAccess.Found;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -52,8 +52,8 @@ class Promotions {
             return Origin.reachable(name, mirror.info(), jetStream.stream(mirror.account(), name));
         } catch (ProblemException refused) {
             return switch (refused.code()) {
-                case NOT_FOUND -> Origin.deleted(name, mirror.info());
-                case UNAVAILABLE, BROKER_TIMEOUT -> Origin.unreachable(name, mirror.info());
+                case ErrorCode.NOT_FOUND -> Origin.deleted(name, mirror.info());
+                case ErrorCode.UNAVAILABLE, ErrorCode.BROKER_TIMEOUT -> Origin.unreachable(name, mirror.info());
                 default -> throw refused;
             };
         }

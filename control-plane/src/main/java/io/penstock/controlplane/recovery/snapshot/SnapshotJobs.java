@@ -1,7 +1,7 @@
 package io.penstock.controlplane.recovery.snapshot;
 
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.task.DueHandler;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Scope;

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.recovery.snapshot;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.tenants.plan.Limit;
 
 /** Keeps an unattended snapshot from filling its account, where the broker would then refuse the tenant's publishes. Pure. */

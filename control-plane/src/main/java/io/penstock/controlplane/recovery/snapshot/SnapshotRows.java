@@ -1,6 +1,6 @@
 package io.penstock.controlplane.recovery.snapshot;
 
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import jakarta.enterprise.context.ApplicationScoped;

@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Etags;
-import io.penstock.controlplane.platform.web.JsonSettings;
+import io.penstock.support.web.Etags;
+import io.penstock.support.web.ApiJson;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.streams.stream.Messages;
@@ -74,7 +74,7 @@ class Counters {
             return get(stream, subject).orElseThrow(ProblemException::notFound);
         }
         return new CounterResource.Counter(
-                subject, ack.path("val").asText(), ack.path("seq").asText(), JsonSettings.format(clock.instant()));
+                subject, ack.path("val").asText(), ack.path("seq").asText(), ApiJson.format(clock.instant()));
     }
 
     private static Optional<CounterResource.Counter> view(JsonNode stored) {

@@ -1,7 +1,7 @@
 package io.penstock.controlplane.streams.message;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.streams.stream.Messages;
 import java.util.Locale;
 import java.util.regex.Pattern;

@@ -20,7 +20,7 @@ import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelEvaluationListener;
 import dev.cel.runtime.CelRuntime;
 import io.penstock.controlplane.clients.broker.RawMessage;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;

@@ -1,7 +1,7 @@
 package io.penstock.controlplane.streams.message;
 
 import io.penstock.controlplane.clients.broker.RawMessage;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.streams.stream.Browser;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.penstock.controlplane.streams.message;
 
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.streams.stream.Browser;
 import io.penstock.controlplane.streams.stream.MessageResource;
 import jakarta.ws.rs.core.MultivaluedMap;

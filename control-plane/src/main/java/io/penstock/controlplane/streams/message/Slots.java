@@ -1,7 +1,7 @@
 package io.penstock.controlplane.streams.message;
 
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.inject.Singleton;
 import java.util.EnumMap;
 import java.util.HashMap;

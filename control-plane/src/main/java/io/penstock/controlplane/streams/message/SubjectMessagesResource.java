@@ -2,7 +2,7 @@ package io.penstock.controlplane.streams.message;
 
 import io.penstock.controlplane.clients.broker.Messaging;
 import io.penstock.controlplane.clients.command.DryRuns;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Bodies;
 import io.penstock.controlplane.platform.web.Durations;

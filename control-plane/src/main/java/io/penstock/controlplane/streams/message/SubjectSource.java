@@ -1,8 +1,8 @@
 package io.penstock.controlplane.streams.message;
 
 import io.penstock.controlplane.clients.broker.Messaging;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 

@@ -2,8 +2,8 @@ package io.penstock.controlplane.streams.object;
 
 import io.penstock.controlplane.clients.broker.RawMessage;
 import io.penstock.controlplane.clients.broker.StreamScans;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import java.io.ByteArrayOutputStream;
 import java.security.MessageDigest;
 import java.util.List;

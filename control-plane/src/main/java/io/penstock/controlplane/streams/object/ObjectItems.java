@@ -8,7 +8,7 @@ import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import jakarta.enterprise.context.ApplicationScoped;

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.streams.schedule;
 
 import io.penstock.controlplane.clients.broker.HeaderText;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.controlplane.streams.stream.Messages;
 import io.penstock.controlplane.streams.stream.PublishChecks;

@@ -8,10 +8,10 @@ import io.penstock.controlplane.clients.broker.Parallel;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.JsonSettings;
+import io.penstock.support.web.ApiJson;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.streams.stream.Messages;
 import io.penstock.controlplane.streams.stream.StreamAccess;
@@ -99,7 +99,7 @@ class Schedules {
                 () -> jetStream.publish(stream.account(), subject, headers, draft.payload()));
         // A schedule that was due at once may be gone already, so it is not read back.
         return ScheduleForm.view(
-                draft.stored(ack.path("seq").asText(), JsonSettings.format(clock.instant())),
+                draft.stored(ack.path("seq").asText(), ApiJson.format(clock.instant())),
                 nextAt(stream, subject, ack.path("seq").asText()));
     }
 

@@ -7,7 +7,7 @@ import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Ids;
-import io.penstock.controlplane.platform.web.JsonSettings;
+import io.penstock.support.web.ApiJson;
 import io.penstock.controlplane.platform.web.Names;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -111,7 +111,7 @@ class ClientChanges {
 
     private static Audit.ClientAction action(ClientChange change) {
         Map<String, Object> details = new HashMap<>();
-        details.put("occurred_at", JsonSettings.format(change.time()));
+        details.put("occurred_at", ApiJson.format(change.time()));
         if (change.dropped() > 0) {
             details.put("count", change.dropped());
             return new Audit.ClientAction(

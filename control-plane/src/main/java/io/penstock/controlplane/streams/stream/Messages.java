@@ -2,7 +2,7 @@ package io.penstock.controlplane.streams.stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.RawMessage;
-import io.penstock.controlplane.platform.web.JsonSettings;
+import io.penstock.support.web.ApiJson;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -45,7 +45,7 @@ public final class Messages {
     public static Message view(RawMessage message, int preview) {
         return new Message(
                 message.seq() == 0 ? null : Long.toString(message.seq()),
-                JsonSettings.format(message.time()),
+                ApiJson.format(message.time()),
                 message.subject(),
                 headers(message.headers()),
                 message.payload().length,

@@ -5,8 +5,8 @@ import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.region.Region;
 import io.penstock.controlplane.clients.region.RegionHealth;
 import io.penstock.controlplane.clients.region.Regions;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.penstock.controlplane.streams.stream;
 
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.protocol.Subjects;

@@ -9,11 +9,11 @@ import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.clients.region.Region;
 import io.penstock.controlplane.clients.region.RegionHealth;
 import io.penstock.controlplane.clients.region.Regions;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
-import io.penstock.controlplane.platform.web.JsonSettings;
+import io.penstock.support.web.ApiJson;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.tenants.account.AccountAccess;
@@ -237,7 +237,7 @@ public class StreamAccess {
         return ProblemException.of(
                         ErrorCode.DELETED_RECOVERABLE,
                         "It is deleted. POST " + path + "/actions/restore brings it back.")
-                .param("deleted_at", JsonSettings.format(record.deletedAt()))
-                .param("purge_at", JsonSettings.format(record.purgeAt()));
+                .param("deleted_at", ApiJson.format(record.deletedAt()))
+                .param("purge_at", ApiJson.format(record.purgeAt()));
     }
 }

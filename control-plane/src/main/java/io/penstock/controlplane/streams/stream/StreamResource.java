@@ -9,14 +9,14 @@ import io.penstock.controlplane.clients.broker.Statuses;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.clients.command.DryRuns;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.support.web.Etags;
 import io.penstock.controlplane.platform.web.Idempotency;
-import io.penstock.controlplane.platform.web.JsonSettings;
+import io.penstock.support.web.ApiJson;
 import io.penstock.controlplane.platform.web.Listing;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
@@ -294,7 +294,7 @@ public class StreamResource {
     private static Response deletionImpact(JsonNode info, Instant restorableUntil) {
         ObjectNode out = NODES.objectNode();
         out.set("affected", Streams.affected(info));
-        out.put("restorable_until", restorableUntil == null ? null : JsonSettings.format(restorableUntil));
+        out.put("restorable_until", restorableUntil == null ? null : ApiJson.format(restorableUntil));
         return Response.ok(out).build();
     }
 

@@ -10,11 +10,11 @@ import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.clients.broker.StreamPlace;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
-import io.penstock.controlplane.platform.web.JsonSettings;
+import io.penstock.support.web.ApiJson;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.streams.stream.StreamAccess.Found;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -156,7 +156,7 @@ public class Streams {
                                     + wish.kind().path(account, wish.name())
                                     + "/actions/restore, or create with replace_deleted=true to lose it for good.")
                     .param("recoverable", true)
-                    .param("purge_at", JsonSettings.format(deleted.purgeAt()));
+                    .param("purge_at", ApiJson.format(deleted.purgeAt()));
         }
         return Optional.of(deleted);
     }

@@ -2,7 +2,7 @@ package io.penstock.controlplane.tenants.access;
 
 import io.penstock.controlplane.platform.tenancy.Role;
 import io.penstock.controlplane.platform.tenancy.TenantEntity;
-import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.support.web.Etags;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Table;

@@ -1,6 +1,6 @@
 package io.penstock.controlplane.tenants.access;
 
-import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.support.web.Etags;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;

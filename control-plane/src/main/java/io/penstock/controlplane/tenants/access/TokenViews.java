@@ -1,7 +1,7 @@
 package io.penstock.controlplane.tenants.access;
 
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.web.Etags;
+import io.penstock.support.web.Etags;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.access.PrincipalNames.PrincipalRef;

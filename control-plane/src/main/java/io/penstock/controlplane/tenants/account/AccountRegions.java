@@ -4,7 +4,7 @@ import io.penstock.controlplane.clients.region.BrokerAddresses;
 import io.penstock.controlplane.clients.region.Region;
 import io.penstock.controlplane.clients.region.RegionHealth;
 import io.penstock.controlplane.clients.region.Regions;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import jakarta.enterprise.context.ApplicationScoped;

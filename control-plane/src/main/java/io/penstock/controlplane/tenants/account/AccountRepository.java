@@ -1,10 +1,10 @@
 package io.penstock.controlplane.tenants.account;
 
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.TenantRepository;
-import io.penstock.controlplane.platform.web.JsonSettings;
+import io.penstock.support.web.ApiJson;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +21,8 @@ public class AccountRepository extends TenantRepository<AccountEntity> {
             throw ProblemException.of(
                             ErrorCode.DELETED_RECOVERABLE,
                             "The account is deleted. POST /v1/accounts/" + id + "/actions/restore brings it back.")
-                    .param("deleted_at", JsonSettings.format(row.deletedAt))
-                    .param("purge_at", JsonSettings.format(row.purgeAt));
+                    .param("deleted_at", ApiJson.format(row.deletedAt))
+                    .param("purge_at", ApiJson.format(row.purgeAt));
         }
         return row;
     }

@@ -1,7 +1,7 @@
 package io.penstock.controlplane.tenants.account;
 
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.tenants.plan.Amounts;
 import io.penstock.controlplane.tenants.plan.Limit;
 import io.quarkus.runtime.configuration.MemorySize;

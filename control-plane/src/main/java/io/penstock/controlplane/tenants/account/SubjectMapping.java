@@ -1,8 +1,8 @@
 package io.penstock.controlplane.tenants.account;
 
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
-import io.penstock.controlplane.platform.problem.ProblemException.InvalidParameter;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.problem.ProblemException.InvalidParameter;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.penstock.controlplane.tenants.group;
 
-import io.penstock.controlplane.platform.problem.ProblemException.InvalidParameter;
+import io.penstock.support.problem.ProblemException.InvalidParameter;
 import io.penstock.controlplane.platform.web.Names;
 import java.util.ArrayList;
 import java.util.List;

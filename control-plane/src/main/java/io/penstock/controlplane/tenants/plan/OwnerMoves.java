@@ -2,8 +2,8 @@ package io.penstock.controlplane.tenants.plan;
 
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.billing.Billing;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Ids;

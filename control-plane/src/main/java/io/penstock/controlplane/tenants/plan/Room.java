@@ -1,8 +1,8 @@
 package io.penstock.controlplane.tenants.plan;
 
 import io.penstock.claims.RateLimits;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import java.util.Arrays;
 import java.util.Optional;
 

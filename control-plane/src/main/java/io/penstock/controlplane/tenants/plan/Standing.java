@@ -1,8 +1,8 @@
 package io.penstock.controlplane.tenants.plan;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.penstock.controlplane.platform.problem.ErrorCode;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Objects;

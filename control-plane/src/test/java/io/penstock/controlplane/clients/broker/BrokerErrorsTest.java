@@ -3,7 +3,7 @@ package io.penstock.controlplane.clients.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

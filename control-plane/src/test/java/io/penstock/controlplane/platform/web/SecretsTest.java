@@ -3,7 +3,7 @@ package io.penstock.controlplane.platform.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.testing.QuickProfile;
 import java.security.GeneralSecurityException;
 import java.util.Optional;

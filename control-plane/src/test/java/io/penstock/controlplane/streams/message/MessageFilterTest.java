@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.penstock.controlplane.clients.broker.RawMessage;
 import io.penstock.controlplane.clients.broker.StreamScans;
-import io.penstock.controlplane.platform.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
