@@ -1,5 +1,7 @@
 package io.penstock.localstack;
 
+import io.penstock.localstack.home.StackException;
+import io.penstock.localstack.service.Stack;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.file.Files;

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.localstack.home.StackException;
+import io.penstock.localstack.service.Stack;
 import io.penstock.statement.Statement;
 import io.penstock.statement.StatementSecret;
 import io.penstock.statement.StatementSigner;

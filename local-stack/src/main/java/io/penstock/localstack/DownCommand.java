@@ -1,7 +1,12 @@
 package io.penstock.localstack;
 
 import io.penstock.localstack.StackState.Started;
+import io.penstock.localstack.home.Programs;
+import io.penstock.localstack.home.Secrets;
+import io.penstock.localstack.home.StackException;
+import io.penstock.localstack.home.StackHome;
 import io.penstock.localstack.service.Service;
+import io.penstock.localstack.service.Stack;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;

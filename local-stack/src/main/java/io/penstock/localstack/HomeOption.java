@@ -1,5 +1,10 @@
 package io.penstock.localstack;
 
+import io.penstock.localstack.home.Programs;
+import io.penstock.localstack.home.Secrets;
+import io.penstock.localstack.home.StackException;
+import io.penstock.localstack.home.StackHome;
+import io.penstock.localstack.service.Stack;
 import java.nio.file.Path;
 import picocli.CommandLine.Option;
 

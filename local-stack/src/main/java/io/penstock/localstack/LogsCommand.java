@@ -1,5 +1,7 @@
 package io.penstock.localstack;
 
+import io.penstock.localstack.home.StackException;
+import io.penstock.localstack.home.StackHome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

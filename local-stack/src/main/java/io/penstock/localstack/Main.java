@@ -1,5 +1,6 @@
 package io.penstock.localstack;
 
+import io.penstock.localstack.home.StackException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 

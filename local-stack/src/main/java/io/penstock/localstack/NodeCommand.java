@@ -1,8 +1,10 @@
 package io.penstock.localstack;
 
 import io.penstock.localstack.StackState.Started;
+import io.penstock.localstack.home.StackException;
 import io.penstock.localstack.service.BrokerNode;
 import io.penstock.localstack.service.Service;
+import io.penstock.localstack.service.Stack;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;

@@ -1,6 +1,10 @@
 package io.penstock.localstack;
 
 import io.penstock.localstack.StackState.Started;
+import io.penstock.localstack.home.Ports;
+import io.penstock.localstack.home.Programs;
+import io.penstock.localstack.home.StackException;
+import io.penstock.localstack.home.StackHome;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,7 @@
 package io.penstock.localstack;
 
 import io.penstock.localstack.NodeCommand.Action;
+import io.penstock.localstack.service.Stack;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

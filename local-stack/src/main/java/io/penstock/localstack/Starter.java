@@ -1,9 +1,11 @@
 package io.penstock.localstack;
 
 import io.penstock.localstack.StackState.Started;
+import io.penstock.localstack.home.StackException;
 import io.penstock.localstack.process.Detached;
 import io.penstock.localstack.process.ThreadDump;
 import io.penstock.localstack.service.Service;
+import io.penstock.localstack.service.Stack;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

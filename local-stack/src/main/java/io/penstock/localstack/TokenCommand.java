@@ -3,6 +3,8 @@ package io.penstock.localstack;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.localstack.access.FirstToken;
 import io.penstock.localstack.access.LocalAccess;
+import io.penstock.localstack.home.StackException;
+import io.penstock.localstack.service.Stack;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

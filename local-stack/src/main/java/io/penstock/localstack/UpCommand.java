@@ -2,6 +2,12 @@ package io.penstock.localstack;
 
 import io.penstock.localstack.StackState.Started;
 import io.penstock.localstack.access.StaffLogin;
+import io.penstock.localstack.home.Ports;
+import io.penstock.localstack.home.Programs;
+import io.penstock.localstack.home.Secrets;
+import io.penstock.localstack.home.StackException;
+import io.penstock.localstack.home.StackHome;
+import io.penstock.localstack.service.Stack;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.concurrent.Callable;

@@ -2,6 +2,7 @@ package io.penstock.localstack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.localstack.home.Ports;
 import io.penstock.localstack.mail.MailBox;
 import io.penstock.localstack.mail.MailPages;
 import io.penstock.localstack.mail.SmtpListener;

@@ -5,9 +5,11 @@ import static io.penstock.localstack.TestingStack.call;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.localstack.home.Ports;
 import io.penstock.localstack.process.Probe;
 import io.penstock.localstack.process.ProcessSpec;
 import io.penstock.localstack.service.Service;
+import io.penstock.localstack.service.Stack;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.file.Path;

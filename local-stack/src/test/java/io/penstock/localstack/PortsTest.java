@@ -3,6 +3,7 @@ package io.penstock.localstack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.localstack.home.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

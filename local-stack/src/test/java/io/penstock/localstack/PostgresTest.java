@@ -2,8 +2,12 @@ package io.penstock.localstack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.localstack.home.Ports;
+import io.penstock.localstack.home.Secrets;
+import io.penstock.localstack.home.StackHome;
 import io.penstock.localstack.process.Detached;
 import io.penstock.localstack.service.Postgres;
+import io.penstock.localstack.service.Stack;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -2,6 +2,9 @@ package io.penstock.localstack;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.penstock.localstack.home.Ports;
+import io.penstock.localstack.home.StackException;
+import io.penstock.localstack.home.StackHome;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.penstock.localstack.service.Stack;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;

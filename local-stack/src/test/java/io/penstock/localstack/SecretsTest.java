@@ -2,6 +2,7 @@ package io.penstock.localstack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.localstack.home.Secrets;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

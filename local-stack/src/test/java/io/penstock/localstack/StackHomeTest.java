@@ -2,6 +2,7 @@ package io.penstock.localstack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.localstack.home.StackHome;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 

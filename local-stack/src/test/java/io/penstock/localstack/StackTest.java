@@ -2,7 +2,12 @@ package io.penstock.localstack;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.localstack.home.Ports;
+import io.penstock.localstack.home.Programs;
+import io.penstock.localstack.home.Secrets;
+import io.penstock.localstack.home.StackHome;
 import io.penstock.localstack.service.Service;
+import io.penstock.localstack.service.Stack;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;

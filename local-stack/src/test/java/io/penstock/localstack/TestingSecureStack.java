@@ -1,11 +1,14 @@
 package io.penstock.localstack;
 
 import io.penstock.localstack.access.StaffLogin;
+import io.penstock.localstack.home.Ports;
+import io.penstock.localstack.home.Secrets;
 import io.penstock.localstack.process.Detached;
 import io.penstock.localstack.process.Java;
 import io.penstock.localstack.process.Probe;
 import io.penstock.localstack.process.ProcessSpec;
 import io.penstock.localstack.service.Service;
+import io.penstock.localstack.service.Stack;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.localstack.home.Ports;
+import io.penstock.localstack.home.Secrets;
+import io.penstock.localstack.home.StackHome;
 import io.penstock.localstack.process.ProcessSpec;
 import io.penstock.localstack.service.Service;
+import io.penstock.localstack.service.Stack;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -15,6 +15,7 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.penstock.localstack.access.FirstToken;
 import io.penstock.localstack.access.LocalAccess;
+import io.penstock.localstack.home.Ports;
 import io.penstock.localstack.process.Detached;
 import io.penstock.localstack.process.ProcessSpec;
 import java.io.IOException;

@@ -3,7 +3,7 @@ package io.penstock.localstack.access;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.penstock.localstack.StackException;
+import io.penstock.localstack.home.StackException;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;

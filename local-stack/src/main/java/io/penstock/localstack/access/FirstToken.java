@@ -1,7 +1,7 @@
 package io.penstock.localstack.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.localstack.StackException;
+import io.penstock.localstack.home.StackException;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.util.Base64;

@@ -1,6 +1,6 @@
 package io.penstock.localstack.mail;
 
-import io.penstock.localstack.StackHome;
+import io.penstock.localstack.home.StackHome;
 import jakarta.mail.MessagingException;
 import jakarta.mail.Session;
 import jakarta.mail.internet.MimeMessage;

@@ -1,9 +1,8 @@
 package io.penstock.localstack.service;
 
-import io.penstock.localstack.NodePorts;
-import io.penstock.localstack.Region;
-import io.penstock.localstack.Stack;
-import io.penstock.localstack.StackException;
+import io.penstock.localstack.home.NodePorts;
+import io.penstock.localstack.home.Region;
+import io.penstock.localstack.home.StackException;
 import io.penstock.localstack.process.Java;
 import io.penstock.localstack.process.Probe;
 import io.penstock.localstack.process.ProcessSpec;

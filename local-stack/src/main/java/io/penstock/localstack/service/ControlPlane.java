@@ -1,7 +1,6 @@
 package io.penstock.localstack.service;
 
-import io.penstock.localstack.Region;
-import io.penstock.localstack.Stack;
+import io.penstock.localstack.home.Region;
 import io.penstock.localstack.process.Probe;
 import io.penstock.localstack.process.ProcessSpec;
 import java.util.HashMap;

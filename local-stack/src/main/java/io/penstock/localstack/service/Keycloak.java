@@ -1,8 +1,7 @@
 package io.penstock.localstack.service;
 
-import io.penstock.localstack.Stack;
-import io.penstock.localstack.StackException;
 import io.penstock.localstack.access.StaffLogin;
+import io.penstock.localstack.home.StackException;
 import io.penstock.localstack.process.Java;
 import io.penstock.localstack.process.Probe;
 import io.penstock.localstack.process.ProcessSpec;

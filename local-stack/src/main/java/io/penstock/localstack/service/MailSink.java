@@ -1,6 +1,5 @@
 package io.penstock.localstack.service;
 
-import io.penstock.localstack.Stack;
 import io.penstock.localstack.process.Java;
 import io.penstock.localstack.process.Probe;
 import io.penstock.localstack.process.ProcessSpec;

@@ -1,8 +1,7 @@
 package io.penstock.localstack.service;
 
-import io.penstock.localstack.Stack;
-import io.penstock.localstack.StackException;
-import io.penstock.localstack.StackHome;
+import io.penstock.localstack.home.StackException;
+import io.penstock.localstack.home.StackHome;
 import io.penstock.localstack.process.Detached;
 import io.penstock.localstack.process.ProcessSpec;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.penstock.localstack.service;
 
-import io.penstock.localstack.StackException;
-import io.penstock.localstack.StackHome;
+import io.penstock.localstack.home.StackException;
+import io.penstock.localstack.home.StackHome;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package io.penstock.localstack;
+package io.penstock.localstack.home;
 
 import io.penstock.localstack.service.BrokerNode;
 import java.io.IOException;
@@ -115,7 +115,7 @@ public record Ports(
     }
 
     /** These ports, with free ones for billing and leaf nodes if an earlier release chose them. */
-    Ports completed() {
+    public Ports completed() {
         Set<Integer> taken = new HashSet<>(byUse().values());
         int forBilling = billing == 0 ? choose(DEFAULT_BILLING, taken) : billing;
         List<NodePorts> ofNodes = new ArrayList<>();
@@ -166,7 +166,7 @@ public record Ports(
     }
 
     /** Whether nobody listens on this loopback port. */
-    static boolean isFree(int port) {
+    public static boolean isFree(int port) {
         try (ServerSocket socket = new ServerSocket()) {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));

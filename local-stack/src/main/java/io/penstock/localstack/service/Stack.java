@@ -1,13 +1,11 @@
-package io.penstock.localstack;
+package io.penstock.localstack.service;
 
-import io.penstock.localstack.service.AccountService;
-import io.penstock.localstack.service.Billing;
-import io.penstock.localstack.service.BrokerNode;
-import io.penstock.localstack.service.ControlPlane;
-import io.penstock.localstack.service.Keycloak;
-import io.penstock.localstack.service.MailSink;
-import io.penstock.localstack.service.Postgres;
-import io.penstock.localstack.service.Service;
+import io.penstock.localstack.home.Ports;
+import io.penstock.localstack.home.Programs;
+import io.penstock.localstack.home.Region;
+import io.penstock.localstack.home.Secrets;
+import io.penstock.localstack.home.StackException;
+import io.penstock.localstack.home.StackHome;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,14 +28,14 @@ public record Stack(Path root, StackHome home, Ports ports, Secrets secrets) {
     public static final String DOMAIN = "penstock";
 
     /** The regions of a stack that has more than one. */
-    static final List<String> REGION_NAMES = List.of("east", "west");
+    public static final List<String> REGION_NAMES = List.of("east", "west");
 
     public Programs programs() {
         return Programs.at(root);
     }
 
     /** The names of the services that must be ready before this one starts. They precede it in {@link #services}. */
-    List<String> needs(Service service) {
+    public List<String> needs(Service service) {
         List<String> nodes = nodes().stream().map(Service::name).toList();
         return switch (service) {
             case AccountService _, Keycloak _ -> List.of("postgres");
@@ -50,7 +48,7 @@ public record Stack(Path root, StackHome home, Ports ports, Secrets secrets) {
     }
 
     /** The service with all that it needs, directly or not. A node needs the others, to form a majority. */
-    List<Service> withNeeds(Service wanted) {
+    public List<Service> withNeeds(Service wanted) {
         Set<String> names = new HashSet<>(Set.of(wanted.name()));
         if (wanted instanceof BrokerNode) {
             nodes().forEach(node -> names.add(node.name()));
@@ -73,7 +71,7 @@ public record Stack(Path root, StackHome home, Ports ports, Secrets secrets) {
     }
 
     /** The service of this name. */
-    Service service(String name) {
+    public Service service(String name) {
         return services().stream()
                 .filter(service -> service.name().equals(name))
                 .findFirst()
@@ -82,7 +80,7 @@ public record Stack(Path root, StackHome home, Ports ports, Secrets secrets) {
                                 ", ", services().stream().map(Service::name).toList())));
     }
 
-    List<Service> services() {
+    public List<Service> services() {
         List<Service> services = new ArrayList<>(
                 List.of(new Postgres(this), new MailSink(this), new AccountService(this), new Keycloak(this)));
         services.addAll(nodes());
@@ -107,7 +105,7 @@ public record Stack(Path root, StackHome home, Ports ports, Secrets secrets) {
         return regions().getFirst();
     }
 
-    Region region(String name) {
+    public Region region(String name) {
         return regions().stream()
                 .filter(region -> region.name().equals(name))
                 .findFirst()
@@ -119,7 +117,7 @@ public record Stack(Path root, StackHome home, Ports ports, Secrets secrets) {
         return regions().stream().map(Region::name).collect(Collectors.joining(separator));
     }
 
-    List<Service> nodesOf(Region region) {
+    public List<Service> nodesOf(Region region) {
         return nodes().subList(region.first(), region.first() + region.nodes().size());
     }
 

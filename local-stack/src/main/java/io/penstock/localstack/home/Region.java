@@ -1,4 +1,4 @@
-package io.penstock.localstack;
+package io.penstock.localstack.home;
 
 import java.util.List;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package io.penstock.localstack;
+package io.penstock.localstack.home;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,14 +13,14 @@ import java.util.Optional;
  */
 public record Programs(Path root, boolean packaged) {
     /** How the user calls this program, for {@link StackHome#command}. */
-    static final String COMMAND = System.getProperty("penstock.command", "./penstock");
+    public static final String COMMAND = System.getProperty("penstock.command", "./penstock");
 
     public static Programs at(Path root) {
         return new Programs(root, Files.isDirectory(root.resolve("lib/runtime")));
     }
 
     /** The folder that the launcher script names. */
-    static Path launchedFrom() {
+    public static Path launchedFrom() {
         String root = System.getProperty("penstock.root");
         if (root == null) {
             throw new StackException("start this program with ./penstock, which says where the programs are");
@@ -79,7 +79,7 @@ public record Programs(Path root, boolean packaged) {
     }
 
     /** One message for each program that a start needs and that is not there. */
-    List<String> missing() {
+    public List<String> missing() {
         String remedy = packaged ? " is missing: unpack the archive again" : " is not built: run ./penstock build";
         return List.of(broker(), accountService(), controlPlane(), billing(), admin(), keycloak()).stream()
                 .filter(program -> !Files.exists(program))

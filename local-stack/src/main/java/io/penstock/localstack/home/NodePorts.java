@@ -1,4 +1,4 @@
-package io.penstock.localstack;
+package io.penstock.localstack.home;
 
 /**
  * TCP ports of one broker node.
@@ -12,7 +12,7 @@ package io.penstock.localstack;
  * @param gateway the other regions' gateways; 0 in a stack with one region
  */
 public record NodePorts(int client, int websocket, int monitor, int routes, int peers, int leaf, int gateway) {
-    NodePorts withLeaf(int port) {
+    public NodePorts withLeaf(int port) {
         return new NodePorts(client, websocket, monitor, routes, peers, port, gateway);
     }
 }

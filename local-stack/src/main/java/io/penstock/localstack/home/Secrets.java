@@ -1,4 +1,4 @@
-package io.penstock.localstack;
+package io.penstock.localstack.home;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -89,7 +89,7 @@ public record Secrets(
         }
     }
 
-    static Secrets loadOrCreate(Path file) {
+    public static Secrets loadOrCreate(Path file) {
         try {
             if (Files.exists(file)) {
                 return completed(JSON.readValue(file.toFile(), Secrets.class), file);

@@ -1,4 +1,4 @@
-package io.penstock.localstack;
+package io.penstock.localstack.home;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ public record StackHome(Path root) {
     }
 
     /** The folder named on the command line, else PENSTOCK_HOME, else {@code .penstock} in the checkout. */
-    static StackHome choose(Path named) {
+    public static StackHome choose(Path named) {
         if (named != null) {
             return at(named);
         }
@@ -34,7 +34,7 @@ public record StackHome(Path root) {
     }
 
     /** A command line for this home that the user can paste into a shell. */
-    String command(String arguments) {
+    public String command(String arguments) {
         String command = Programs.COMMAND + " " + arguments;
         // PENSTOCK_HOME may have been set for one command only, so only a checkout's own home goes unnamed.
         if (root.endsWith(".penstock") && System.getenv("PENSTOCK_HOME") == null && equals(choose(null))) {
