@@ -2,8 +2,8 @@ package io.penstock.billing.budget;
 
 import io.penstock.billing.credit.Credits;
 import io.penstock.billing.customer.Customers;
-import io.penstock.billing.web.Problem;
 import io.penstock.billing.web.Texts;
+import io.penstock.support.problem.ProblemException;
 import java.util.Arrays;
 import java.util.List;
 
@@ -21,7 +21,7 @@ record BudgetForm(
         budget.name = Texts.requiredLine("name", name, MAX_NAME_LENGTH);
         if (projectId != null
                 && projects.stream().noneMatch(project -> project.id().equals(projectId))) {
-            throw Problem.invalid("project_id", "the organisation has no such project; use null for all projects");
+            throw ProblemException.invalid("project_id", "the organisation has no such project; use null for all projects");
         }
         budget.projectId = projectId;
         Credits.requireAmount(amount == null ? 0 : amount);
@@ -37,7 +37,7 @@ record BudgetForm(
         }
         if (thresholds.size() > MAX_THRESHOLDS
                 || thresholds.stream().anyMatch(percent -> percent == null || percent < 1 || percent > MAX_PERCENT)) {
-            throw Problem.invalid(
+            throw ProblemException.invalid(
                     "thresholds", "at most " + MAX_THRESHOLDS + " percentages, each from 1 to " + MAX_PERCENT);
         }
         return thresholds.stream().map(Long::intValue).distinct().sorted().toList();
@@ -51,6 +51,6 @@ record BudgetForm(
         return Arrays.stream(Action.values())
                 .filter(choice -> choice.key().equalsIgnoreCase(action.strip()))
                 .findFirst()
-                .orElseThrow(() -> Problem.invalid("action", "one of " + choices));
+                .orElseThrow(() -> ProblemException.invalid("action", "one of " + choices));
     }
 }

@@ -6,10 +6,10 @@ import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.web.Bodies;
-import io.penstock.billing.web.Caller;
-import io.penstock.billing.web.Etags;
 import io.penstock.billing.web.Page;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.CurrentStatement;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -20,12 +20,12 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
-import jakarta.ws.rs.core.Response;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** An organisation's budgets. Each change is evaluated in its own transaction, so it holds when the answer arrives. */
 @Path("/internal/v1")
@@ -42,7 +42,7 @@ public class BudgetResource {
     private final Spendings spendings;
     private final Customers customers;
     private final Bodies bodies;
-    private final Caller caller;
+    private final CurrentStatement caller;
     private final BillingClock clock;
     private final FeeWarnings feeWarnings;
 
@@ -53,7 +53,7 @@ public class BudgetResource {
             Spendings spendings,
             Customers customers,
             Bodies bodies,
-            Caller caller,
+            CurrentStatement caller,
             BillingClock clock,
             FeeWarnings feeWarnings) {
         this.transactions = transactions;
@@ -85,11 +85,11 @@ public class BudgetResource {
 
     @POST
     @Path("/orgs/{org}/budgets")
-    public Response create(@PathParam("org") String org, @HeaderParam("Idempotency-Key") String key, byte[] body) {
+    public RestResponse<BudgetView> create(@PathParam("org") String org, @HeaderParam("Idempotency-Key") String key, byte[] body) {
         BudgetForm form = bodies.read(body, BudgetForm.class);
         String requestKey = key == null
                 ? null
-                : UUID.nameUUIDFromBytes((caller.id() + "\n" + key + "\n" + form).getBytes(UTF_8))
+                : UUID.nameUUIDFromBytes((caller.get().subject() + "\n" + key + "\n" + form).getBytes(UTF_8))
                         .toString();
         BudgetView view = transactions.change(org, () -> {
             List<Budget> budgets = store.all(org);
@@ -99,7 +99,7 @@ public class BudgetResource {
                 }
             }
             if (budgets.size() >= MAX_BUDGETS) {
-                throw Problem.conflict("An organisation can have " + MAX_BUDGETS + " budgets. Delete one first.");
+                throw ProblemException.conflict("An organisation can have " + MAX_BUDGETS + " budgets. Delete one first.");
             }
             Budget budget = Budget.create(org, customers.get(org).currency, clock.now());
             budget.requestKey = requestKey;
@@ -109,24 +109,24 @@ public class BudgetResource {
                 store.add(budget);
             }));
         });
-        return Response.fromResponse(answer(view)).status(201).build();
+        return RestResponse.ResponseBuilder.create(RestResponse.Status.CREATED, view).header("ETag", view.etag()).build();
     }
 
     @GET
     @Path("/orgs/{org}/budgets/{id}")
-    public Response get(@PathParam("org") String org, @PathParam("id") String id) {
-        return answer(transactions.tenant(org, () -> view(store.get(org, id), spendings.of(org))));
+    public RestResponse<BudgetView> get(@PathParam("org") String org, @PathParam("id") String id) {
+        return Etags.ok(transactions.tenant(org, () -> view(store.get(org, id), spendings.of(org))));
     }
 
     @PUT
     @Path("/orgs/{org}/budgets/{id}")
-    public Response put(
+    public RestResponse<BudgetView> put(
             @PathParam("org") String org,
             @PathParam("id") String id,
             @HeaderParam("If-Match") String ifMatch,
             byte[] body) {
         BudgetForm form = bodies.read(body, BudgetForm.class);
-        return answer(transactions.change(org, () -> {
+        return Etags.ok(transactions.change(org, () -> {
             Budget budget = current(org, id, ifMatch);
             return view(budget, evaluation.after(org, spending -> rewrite(budget, form, spending)));
         }));
@@ -162,12 +162,12 @@ public class BudgetResource {
 
     @POST
     @Path("/orgs/{org}/budgets/{id}/actions/lift")
-    public Response lift(
+    public RestResponse<BudgetView> lift(
             @PathParam("org") String org, @PathParam("id") String id, @HeaderParam("If-Match") String ifMatch) {
-        return answer(transactions.change(org, () -> {
+        return Etags.ok(transactions.change(org, () -> {
             Budget budget = current(org, id, ifMatch);
             if (budget.action == Action.ALERT) {
-                throw Problem.conflict("This budget only sends mails, so there is nothing to lift.");
+                throw ProblemException.conflict("This budget only sends mails, so there is nothing to lift.");
             }
             return view(budget, evaluation.after(org, spending -> {
                 evaluation.settleNow(budget, spending);
@@ -178,15 +178,11 @@ public class BudgetResource {
 
     private Budget current(String org, String id, String ifMatch) {
         Budget budget = store.get(org, id);
-        Etags.check(ifMatch, Etags.of(budget.version));
+        Etags.checkLeniently(ifMatch, Etags.ofVersion(budget.version));
         return budget;
     }
 
     private BudgetView view(Budget budget, Spending spending) {
         return BudgetView.of(budget, spending, feeWarnings.of(budget).orElse(null));
-    }
-
-    private static Response answer(BudgetView view) {
-        return Etags.answer(view, view.etag());
     }
 }

@@ -1,6 +1,7 @@
 package io.penstock.billing.budget;
 
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import java.time.Instant;
@@ -25,7 +26,7 @@ class BudgetStore {
     Budget get(String orgId, String id) {
         Budget budget = entities.find(Budget.class, id);
         if (budget == null || !budget.orgId.equals(orgId)) {
-            throw Problem.notFound("There is no such budget.");
+            throw ProblemException.of(ErrorCode.NOT_FOUND, "There is no such budget.");
         }
         return budget;
     }

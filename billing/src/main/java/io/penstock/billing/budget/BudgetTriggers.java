@@ -5,7 +5,7 @@ import io.penstock.billing.customer.CustomerChanged;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.subscription.SubscriptionChanged;
 import io.penstock.billing.subscription.Subscriptions;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import java.util.List;
@@ -83,7 +83,7 @@ class BudgetTriggers {
         if (event.change() == CustomerChanged.Change.CURRENCY) {
             List<Budget> budgets = store.all(event.customer().orgId);
             if (!budgets.isEmpty()) {
-                throw Problem.invalid(
+                throw ProblemException.invalid(
                         "currency",
                         "your budgets are in " + budgets.getFirst().currency
                                 + "; delete them, change the currency and create them again");

@@ -1,6 +1,7 @@
 package io.penstock.billing.budget;
 
-import io.penstock.billing.web.Etags;
+import io.penstock.support.web.Etags;
+import io.penstock.support.web.Tagged;
 import java.time.Instant;
 import java.util.List;
 
@@ -21,7 +22,7 @@ public record BudgetView(
         String warning,
         Instant liftedUntil,
         Instant createdAt,
-        String etag) {
+        String etag) implements Tagged {
     static BudgetView of(Budget budget, Spending spending, String warning) {
         return new BudgetView(
                 budget.id,
@@ -39,7 +40,7 @@ public record BudgetView(
                 warning,
                 budget.isLifted(spending.now()) ? budget.liftedUntil : null,
                 budget.createdAt,
-                Etags.of(budget.version));
+                Etags.ofVersion(budget.version));
     }
 
     /** Sorts as the list does: by time of creation, then by id. */

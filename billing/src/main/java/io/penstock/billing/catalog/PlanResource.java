@@ -1,7 +1,7 @@
 package io.penstock.billing.catalog;
 
 import io.penstock.billing.web.Page;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
@@ -41,7 +41,7 @@ public class PlanResource {
                 ? offered.iterator().next()
                 : asked.strip().toUpperCase(Locale.ROOT);
         if (!offered.contains(currency)) {
-            throw Problem.invalid("currency", "one of " + String.join(", ", offered));
+            throw ProblemException.invalid("currency", "one of " + String.join(", ", offered));
         }
         return new Page<>(
                 book.offers().stream()

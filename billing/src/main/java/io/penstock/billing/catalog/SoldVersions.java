@@ -1,8 +1,9 @@
 package io.penstock.billing.catalog;
 
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -41,7 +42,7 @@ public class SoldVersions {
                         currency)
                 .orElseThrow();
         if (!sold.terms().equals(terms)) {
-            throw Problem.unavailable("The plan " + plan.name() + " is being changed. Try again later.");
+            throw ProblemException.of(ErrorCode.UNAVAILABLE, "The plan " + plan.name() + " is being changed. Try again later.");
         }
     }
 

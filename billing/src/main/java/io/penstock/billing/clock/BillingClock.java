@@ -1,8 +1,8 @@
 package io.penstock.billing.clock;
 
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import io.quarkus.runtime.StartupEvent;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -57,11 +57,11 @@ public class BillingClock {
 
     public synchronized void moveTo(Instant target) {
         if (!movable) {
-            throw Problem.conflict("The clock is not movable: penstock.clock.movable is false.");
+            throw ProblemException.conflict("The clock is not movable: penstock.clock.movable is false.");
         }
         Instant real = realNow();
         if (target.isBefore(at(real))) {
-            throw Problem.invalid("to", "the clock only moves forward, and it is " + at(real));
+            throw ProblemException.invalid("to", "the clock only moves forward, and it is " + at(real));
         }
         long millis = Duration.between(real, target).toMillis();
         transactions.worker(() -> sql.update(

@@ -1,7 +1,7 @@
 package io.penstock.billing.clock;
 
 import io.penstock.billing.web.Bodies;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.Max;
 import jakarta.validation.constraints.Min;
@@ -40,12 +40,12 @@ public class ClockResource {
     public Time move(byte[] body) {
         Move move = bodies.read(body, Move.class);
         if ((move.to() == null) == (move.advanceSeconds() == null)) {
-            throw Problem.invalid("to", "give either to or advance_seconds");
+            throw ProblemException.invalid("to", "give either to or advance_seconds");
         }
         if (move.to() == null) {
             clock.advance(Duration.ofSeconds(move.advanceSeconds()));
         } else if (move.to().isAfter(clock.now().plusSeconds(MAX_STEP_SECONDS))) {
-            throw Problem.invalid("to", "at most ten years ahead");
+            throw ProblemException.invalid("to", "at most ten years ahead");
         } else {
             clock.moveTo(move.to());
         }

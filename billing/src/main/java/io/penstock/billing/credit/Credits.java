@@ -13,11 +13,12 @@ import io.penstock.billing.ledger.LedgerAccount;
 import io.penstock.billing.mail.Notices;
 import io.penstock.billing.money.Money;
 import io.penstock.billing.store.Ids;
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.web.Page;
-import io.penstock.billing.web.Problem;
 import io.penstock.billing.web.Texts;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
@@ -80,7 +81,7 @@ public class Credits {
             String orgId, long amount, String reason, Instant expiresAt, String grantedBy, boolean prepaid) {
         requireAmount(amount);
         if (expiresAt != null && (!expiresAt.isAfter(clock.now()) || expiresAt.isAfter(LATEST_EXPIRY))) {
-            throw Problem.invalid("expires_at", "a time in the future, or null for a credit that does not expire");
+            throw ProblemException.invalid("expires_at", "a time in the future, or null for a credit that does not expire");
         }
         transactions.lock(orgId);
         Customer customer = customers.get(orgId);
@@ -103,10 +104,10 @@ public class Credits {
         Credit credit = find(orgId, creditId);
         if (credit.state == State.PENDING_APPROVAL) {
             if (approvedBy.equals(credit.grantedBy)) {
-                throw Problem.conflict("You granted this credit, so another staff member must approve it.");
+                throw ProblemException.conflict("You granted this credit, so another staff member must approve it.");
             }
             if (credit.expiredAt(clock.now())) {
-                throw Problem.conflict("The credit has expired. Grant a new one.");
+                throw ProblemException.conflict("The credit has expired. Grant a new one.");
             }
             credit.state = State.GRANTED;
             credit.approvedBy = approvedBy;
@@ -131,7 +132,7 @@ public class Credits {
 
     public static void requireAmount(long amount) {
         if (amount < 1 || amount > MAX_AMOUNT) {
-            throw Problem.invalid("amount", "1 to " + MAX_AMOUNT + ", in the currency's minor unit");
+            throw ProblemException.invalid("amount", "1 to " + MAX_AMOUNT + ", in the currency's minor unit");
         }
     }
 
@@ -163,7 +164,7 @@ public class Credits {
     private Credit find(String orgId, String creditId) {
         Credit credit = entities.find(Credit.class, creditId);
         if (credit == null || !credit.orgId.equals(orgId)) {
-            throw Problem.notFound("There is no such credit.");
+            throw ProblemException.of(ErrorCode.NOT_FOUND, "There is no such credit.");
         }
         return credit;
     }

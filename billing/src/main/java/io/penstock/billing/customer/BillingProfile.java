@@ -1,6 +1,7 @@
 package io.penstock.billing.customer;
 
-import io.penstock.billing.web.Etags;
+import io.penstock.support.web.Etags;
+import io.penstock.support.web.Tagged;
 import java.util.List;
 
 /** A customer's billing details as the API shows them. */
@@ -19,7 +20,7 @@ record BillingProfile(
         String currency,
         boolean currencyFixed,
         boolean complete,
-        String etag) {
+        String etag) implements Tagged {
 
     static BillingProfile of(Customer customer) {
         return new BillingProfile(
@@ -37,6 +38,6 @@ record BillingProfile(
                 customer.currency,
                 customer.currencyFixed,
                 customer.hasCompleteProfile(),
-                Etags.of(customer.profileVersion));
+                Etags.ofVersion(customer.profileVersion));
     }
 }

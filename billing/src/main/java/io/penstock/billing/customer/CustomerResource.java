@@ -3,7 +3,7 @@ package io.penstock.billing.customer;
 import io.penstock.billing.customer.CustomerChanged.Change;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.web.Bodies;
-import io.penstock.billing.web.Etags;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.event.Event;
 import jakarta.ws.rs.GET;
@@ -12,7 +12,7 @@ import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.core.Response;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** An organisation's directory entry and billing profile. */
 @Path("/internal/v1")
@@ -52,19 +52,19 @@ public class CustomerResource {
 
     @GET
     @Path("/orgs/{org}/billing-profile")
-    public Response getProfile(@PathParam("org") String org) {
+    public RestResponse<BillingProfile> getProfile(@PathParam("org") String org) {
         BillingProfile profile = transactions.tenant(org, () -> BillingProfile.of(customers.get(org)));
-        return Etags.answer(profile, profile.etag());
+        return Etags.ok(profile);
     }
 
     @PUT
     @Path("/orgs/{org}/billing-profile")
-    public Response putProfile(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, byte[] body) {
+    public RestResponse<BillingProfile> putProfile(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, byte[] body) {
         ProfileForm form = bodies.read(body, ProfileForm.class);
         BillingProfile profile = transactions.change(org, () -> {
             Customer customer = customers.get(org);
             BillingProfile before = BillingProfile.of(customer);
-            Etags.check(ifMatch, before.etag());
+            Etags.checkLeniently(ifMatch, before.etag());
             form.writeTo(customer, currencies.offered(), printable);
             if (!customer.currency.equals(before.currency())) {
                 changes.fire(new CustomerChanged(customer, Change.CURRENCY));
@@ -75,6 +75,6 @@ public class CustomerResource {
             }
             return BillingProfile.of(customer);
         });
-        return Etags.answer(profile, profile.etag());
+        return Etags.ok(profile);
     }
 }

@@ -1,7 +1,8 @@
 package io.penstock.billing.customer;
 
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
-import io.penstock.billing.web.Problem;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import jakarta.persistence.EntityManager;
@@ -29,7 +30,7 @@ public class Customers {
     public Customer get(String orgId) {
         Customer customer = entities.find(Customer.class, orgId);
         if (customer == null) {
-            throw Problem.notFound("There is no such organisation.");
+            throw ProblemException.of(ErrorCode.NOT_FOUND, "There is no such organisation.");
         }
         return customer;
     }
@@ -54,7 +55,7 @@ public class Customers {
     public void verifyTaxId(String orgId) {
         Customer customer = get(orgId);
         if (customer.taxStatus == TaxStatus.NONE) {
-            throw Problem.conflict("The organisation has no tax id.");
+            throw ProblemException.conflict("The organisation has no tax id.");
         }
         if (customer.taxStatus == TaxStatus.UNVERIFIED) {
             customer.taxStatus = TaxStatus.VALID;

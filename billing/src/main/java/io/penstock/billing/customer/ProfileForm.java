@@ -1,7 +1,7 @@
 package io.penstock.billing.customer;
 
-import io.penstock.billing.web.Problem;
 import io.penstock.billing.web.Texts;
+import io.penstock.support.problem.ProblemException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -46,7 +46,7 @@ record ProfileForm(
         if (clean != null && !clean.equals(stored)) {
             for (int character : clean.codePoints().toArray()) {
                 if (!printable.prints(character)) {
-                    throw Problem.invalid(
+                    throw ProblemException.invalid(
                             field,
                             "invoices cannot print \"%c\" (U+%04X); use a spelling in Latin letters"
                                     .formatted(character, character));
@@ -59,7 +59,7 @@ record ProfileForm(
     private void writeTaxFields(Customer customer) {
         String newCountry = code("country", country);
         if (newCountry != null && !COUNTRIES.contains(newCountry)) {
-            throw Problem.invalid("country", "a two-letter code of ISO 3166 is needed, such as DE, GB or US");
+            throw ProblemException.invalid("country", "a two-letter code of ISO 3166 is needed, such as DE, GB or US");
         }
         String newTaxId = code("tax_id", taxId);
         if (!Objects.equals(newTaxId, customer.taxId) || !Objects.equals(newCountry, customer.country)) {
@@ -78,10 +78,10 @@ record ProfileForm(
             return;
         }
         if (!currencies.contains(wanted)) {
-            throw Problem.invalid("currency", "one of " + String.join(", ", currencies));
+            throw ProblemException.invalid("currency", "one of " + String.join(", ", currencies));
         }
         if (customer.currencyFixed) {
-            throw Problem.invalid(
+            throw ProblemException.invalid(
                     "currency", "it stays " + customer.currency + " after the first paid plan, invoice or credit");
         }
         customer.currency = wanted;

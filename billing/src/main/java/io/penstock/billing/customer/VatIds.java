@@ -1,6 +1,6 @@
 package io.penstock.billing.customer;
 
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ProblemException;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -49,14 +49,14 @@ final class VatIds {
     static void check(String taxId, String country) {
         String compact = taxId.replaceAll("[ ./-]", "");
         if (!ANY_TAX_ID.matcher(compact).matches()) {
-            throw Problem.invalid("tax_id", "at least four letters or digits are needed, such as DE123456789");
+            throw ProblemException.invalid("tax_id", "at least four letters or digits are needed, such as DE123456789");
         }
         String prefix = compact.substring(0, 2);
         Form form = BY_PREFIX.get(prefix);
         boolean european = country == null || BY_PREFIX.containsKey(country);
         boolean vatId = form != null && (prefix.equals(country) || (european && Character.isDigit(compact.charAt(2))));
         if (vatId && !form.afterPrefix().matcher(compact.substring(2)).matches()) {
-            throw Problem.invalid("tax_id", "a VAT id that starts with " + prefix + " has the form " + form.example());
+            throw ProblemException.invalid("tax_id", "a VAT id that starts with " + prefix + " has the form " + form.example());
         }
     }
 

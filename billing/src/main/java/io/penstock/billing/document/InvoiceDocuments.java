@@ -3,9 +3,10 @@ package io.penstock.billing.document;
 import io.penstock.billing.customer.Printable;
 import io.penstock.billing.invoice.InvoiceView;
 import io.penstock.billing.invoice.Invoices;
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import io.quarkus.runtime.Startup;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.nio.file.Path;
@@ -101,7 +102,7 @@ public class InvoiceDocuments implements Printable {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-        throw Problem.unavailable("Many documents are being prepared at the moment. Try again.");
+        throw ProblemException.of(ErrorCode.UNAVAILABLE, "Many documents are being prepared at the moment. Try again.");
     }
 
     private Optional<byte[]> stored(String orgId, String invoiceId, Format format) {

@@ -13,12 +13,12 @@ import io.penstock.billing.payment.CardCollections;
 import io.penstock.billing.payment.CollectionChanged;
 import io.penstock.billing.rating.Accrual;
 import io.penstock.billing.store.DueRows;
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.subscription.Accruals;
 import io.penstock.billing.subscription.SubscriptionChanged;
 import io.penstock.billing.subscription.Subscriptions;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import io.quarkus.runtime.StartupEvent;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -108,7 +108,7 @@ public class Dunning {
             mails.restoredByStaff(orgId, restricts(step));
             announce(orgId);
         } else if (restricts(step)) {
-            throw Problem.conflict("The organisation is restricted for unpaid invoices, not by staff."
+            throw ProblemException.conflict("The organisation is restricted for unpaid invoices, not by staff."
                     + " Mark them paid or void them to restore it.");
         }
     }

@@ -2,8 +2,9 @@ package io.penstock.billing.entitlement;
 
 import io.penstock.billing.catalog.Limits;
 import io.penstock.billing.clock.BillingClock;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
-import io.penstock.billing.web.Problem;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Instant;
 import java.util.List;
@@ -47,11 +48,11 @@ public class Overrides {
         requireKnown(override.limit());
         long least = NEVER_ZERO.contains(override.limit()) || Limits.RATES.contains(override.limit()) ? 1 : 0;
         if (override.value() != Limits.UNLIMITED && (override.value() < least || override.value() > MAX_VALUE)) {
-            throw Problem.invalid("value", least + " to " + MAX_VALUE + ", or -1 for unlimited");
+            throw ProblemException.invalid("value", least + " to " + MAX_VALUE + ", or -1 for unlimited");
         }
         Instant expiry = override.expiresAt();
         if (expiry != null && (!expiry.isAfter(clock.now()) || expiry.isAfter(LATEST_EXPIRY))) {
-            throw Problem.invalid("expires_at", "a time in the future, or null for an override that does not expire");
+            throw ProblemException.invalid("expires_at", "a time in the future, or null for an override that does not expire");
         }
         sql.update("""
                 insert into limit_override values (?, ?, ?, ?, ?) on conflict (org_id, name) do update
@@ -68,7 +69,7 @@ public class Overrides {
 
     private static void requireKnown(String limit) {
         if (!Limits.ALL.contains(limit)) {
-            throw Problem.notFound("There is no such limit. The limits are " + String.join(", ", Limits.ALL) + ".");
+            throw ProblemException.of(ErrorCode.NOT_FOUND, "There is no such limit. The limits are " + String.join(", ", Limits.ALL) + ".");
         }
     }
 }

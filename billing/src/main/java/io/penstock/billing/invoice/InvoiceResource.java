@@ -5,7 +5,8 @@ import io.penstock.billing.store.Transactions;
 import io.penstock.billing.usage.UsageHour;
 import io.penstock.billing.usage.UsageTotals;
 import io.penstock.billing.web.Page;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
@@ -65,7 +66,7 @@ public class InvoiceResource {
             InvoiceLine line = store.lines(invoice).stream()
                     .filter(candidate -> candidate.id.equals(lineId))
                     .findFirst()
-                    .orElseThrow(() -> Problem.notFound("The invoice has no such line."));
+                    .orElseThrow(() -> ProblemException.of(ErrorCode.NOT_FOUND, "The invoice has no such line."));
             return hours(invoice, line, cursor, Page.limit(limit));
         });
     }
@@ -76,7 +77,7 @@ public class InvoiceResource {
         if (cursor != null) {
             Matcher position = HOURS_CURSOR.matcher(cursor);
             if (!position.matches()) {
-                throw Problem.invalid("cursor", "use the next_cursor of the previous page");
+                throw ProblemException.invalid("cursor", "use the next_cursor of the previous page");
             }
             first = Integer.parseInt(position.group(1));
             after = position.group(2);

@@ -1,6 +1,7 @@
 package io.penstock.billing.invoice;
 
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import java.util.List;
@@ -17,7 +18,7 @@ class InvoiceStore {
     Invoice get(String orgId, String invoiceId) {
         Invoice invoice = entities.find(Invoice.class, invoiceId);
         if (invoice == null || !invoice.orgId.equals(orgId)) {
-            throw Problem.notFound("There is no such invoice.");
+            throw ProblemException.of(ErrorCode.NOT_FOUND, "There is no such invoice.");
         }
         return invoice;
     }

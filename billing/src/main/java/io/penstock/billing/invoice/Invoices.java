@@ -13,7 +13,7 @@ import io.penstock.billing.ledger.Ledger;
 import io.penstock.billing.money.Money;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.web.Page;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import java.util.List;
@@ -86,7 +86,7 @@ public class Invoices {
         Customer customer = customers.get(orgId);
         Invoice invoice = store.get(orgId, invoiceId);
         if (invoice.kind == Kind.CREDIT_NOTE) {
-            throw Problem.conflict(invoice.number + " is a credit note and cannot be paid.");
+            throw ProblemException.conflict(invoice.number + " is a credit note and cannot be paid.");
         }
         long needed = Math.min(amount, invoice.amountDue());
         ledger.transfer(customer, invoice.id, "Payment " + reference, CASH, RECEIVABLE, amount);
@@ -110,7 +110,7 @@ public class Invoices {
         transactions.lock(orgId);
         Invoice invoice = store.get(orgId, invoiceId);
         if (invoice.status == Status.PAID) {
-            throw Problem.conflict(
+            throw ProblemException.conflict(
                     invoice.number + " is not open and cannot be voided. Refund a paid invoice instead.");
         }
         if (invoice.status == Status.OPEN) {
@@ -135,7 +135,7 @@ public class Invoices {
         Invoice invoice = store.get(orgId, invoiceId);
         long refundable = invoice.status == Status.PAID ? invoice.amountPaid - invoice.amountRefunded : 0;
         if (amount > refundable) {
-            throw Problem.invalid(
+            throw ProblemException.invalid(
                     "amount",
                     invoice.status == Status.PAID
                             ? "at most " + Money.format(refundable, invoice.currency)

@@ -1,8 +1,10 @@
 package io.penstock.billing.mail;
 
 import io.penstock.billing.clock.BillingClock;
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
+import io.penstock.support.job.Backoff;
+import io.penstock.support.job.JobTable;
+import io.penstock.support.sql.Sql;
 import io.quarkus.mailer.Mail;
 import io.quarkus.mailer.reactive.ReactiveMailer;
 import io.quarkus.scheduler.Scheduled;
@@ -20,6 +22,8 @@ public class NoticeSender {
     private static final int MAX_PER_ROUND = 500;
     private static final int MAX_ATTEMPTS = 80;
     private static final Duration SEND_TIMEOUT = Duration.ofSeconds(15);
+    private static final Backoff RETRY = new Backoff(Duration.ofSeconds(30), Duration.ofHours(1));
+    private static final JobTable JOBS = new JobTable("notice", "org_id, key, recipient", "next_at", "attempts", RETRY);
 
     /** How long a mail's key prevents a second one. */
     private static final Duration RETENTION = Duration.ofDays(400);
@@ -58,23 +62,16 @@ public class NoticeSender {
                 clock.now().minus(RETENTION)));
     }
 
-    /** Schedules the next attempt first, which also hides the mail from other processes. */
     private Optional<Due> take() {
         return sql.first(
-                """
-                update notice set attempts = attempts + 1,
-                       next_at = now() + least(interval '30 seconds' * (1 << least(attempts, 7)), interval '1 hour')
-                where (org_id, key, recipient) = (select org_id, key, recipient from notice where next_at <= now()
-                                                  order by next_at limit 1 for update skip locked)
-                returning org_id, key, recipient, subject, body, attempts
-                """,
+                JOBS.take("now()"),
                 row -> new Due(
-                        row.getString(1),
-                        row.getString(2),
-                        row.getString(3),
-                        row.getString(4),
-                        row.getString(5),
-                        row.getInt(6)));
+                        row.getString("org_id"),
+                        row.getString("key"),
+                        row.getString("recipient"),
+                        row.getString("subject"),
+                        row.getString("body"),
+                        row.getInt("attempts")));
     }
 
     private void deliver(Due due) {

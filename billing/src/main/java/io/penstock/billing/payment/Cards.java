@@ -6,9 +6,10 @@ import io.penstock.billing.payment.provider.CardProvider;
 import io.penstock.billing.payment.provider.CardProvider.Card;
 import io.penstock.billing.payment.provider.CardProvider.CardEntryState;
 import io.penstock.billing.payment.provider.ProviderException;
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import java.time.Duration;
@@ -82,7 +83,7 @@ class Cards {
             return entry.url();
         } catch (ProviderException failed) {
             LOG.warnf("no card entry for %s: %s", orgId, failed.getMessage());
-            throw Problem.unavailable("The card provider is not available at the moment. Try again.");
+            throw ProblemException.of(ErrorCode.UNAVAILABLE, "The card provider is not available at the moment. Try again.");
         }
     }
 
@@ -91,9 +92,8 @@ class Cards {
         providers.requireCardsIn(currency);
         if (entriesWithin(orgId, Duration.ofHours(1)) >= MAX_ENTRIES_PER_HOUR
                 || entriesWithin(orgId, Duration.ofDays(1)) >= MAX_ENTRIES_PER_DAY) {
-            throw Problem.of(
-                    429,
-                    "rate_limited",
+            throw ProblemException.of(
+                    ErrorCode.RATE_LIMITED,
                     "A card can be entered %d times an hour and %d times a day. Try again later."
                             .formatted(MAX_ENTRIES_PER_HOUR, MAX_ENTRIES_PER_DAY));
         }

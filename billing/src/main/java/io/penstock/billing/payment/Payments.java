@@ -5,9 +5,10 @@ import io.penstock.billing.customer.Customers;
 import io.penstock.billing.invoice.InvoiceView;
 import io.penstock.billing.invoice.Invoices;
 import io.penstock.billing.payment.provider.ChargeResult;
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import java.time.Duration;
@@ -143,7 +144,7 @@ public class Payments {
         transactions.lock(orgId);
         Payment payment = entities.find(Payment.class, paymentId);
         if (!payment.awaitsInvoice() || !payment.currency.equals(customers.get(orgId).currency)) {
-            throw Problem.conflict("The subscription changed during the payment. Look at it and try again.");
+            throw ProblemException.conflict("The subscription changed during the payment. Look at it and try again.");
         }
         payment.invoiceId = invoiceId;
         attempts.book(payment);
@@ -219,7 +220,7 @@ public class Payments {
 
     private static void requireDue(InvoiceView invoice) {
         if (invoice.amountDue() <= 0) {
-            throw Problem.conflict("Nothing is due on " + invoice.number() + ".");
+            throw ProblemException.conflict("Nothing is due on " + invoice.number() + ".");
         }
     }
 
@@ -241,7 +242,7 @@ public class Payments {
     private CardHolder usableCard(String orgId, String currency) {
         providers.requireCardsIn(currency);
         CardHolder card = card(orgId)
-                .orElseThrow(() -> Problem.conflict("There is no card on file. Enter one, or pay by bank transfer."));
+                .orElseThrow(() -> ProblemException.conflict("There is no card on file. Enter one, or pay by bank transfer."));
         if (card.blocked) {
             throw refused(PaymentMails.NEEDS_NEW_CARD);
         }
@@ -251,15 +252,14 @@ public class Payments {
                         """, row -> row.getLong(1), orgId, clock.now().minus(Duration.ofDays(1)))
                 .orElseThrow();
         if (failed >= MAX_FAILED_PER_DAY) {
-            throw Problem.of(
-                    429,
-                    "rate_limited",
+            throw ProblemException.of(
+                    ErrorCode.RATE_LIMITED,
                     MAX_FAILED_PER_DAY + " card payments failed within a day. Try tomorrow, or pay by bank transfer.");
         }
         return card;
     }
 
-    static Problem refused(String detail) {
-        return Problem.of(402, "payment_failed", detail);
+    static ProblemException refused(String detail) {
+        return ProblemException.of(ErrorCode.PAYMENT_FAILED, detail);
     }
 }

@@ -4,7 +4,7 @@ import io.penstock.billing.payment.provider.BankTransfer;
 import io.penstock.billing.payment.provider.CardProvider;
 import io.penstock.billing.payment.provider.PaymentProvider;
 import io.penstock.billing.payment.stripe.StripeProvider;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ProblemException;
 import io.quarkus.runtime.Startup;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.Optional;
@@ -38,13 +38,13 @@ public class Providers {
     }
 
     CardProvider cards() {
-        return cards.orElseThrow(() -> Problem.conflict(
+        return cards.orElseThrow(() -> ProblemException.conflict(
                 "Card payment is not available: the operator has not configured Stripe. Pay by bank transfer."));
     }
 
     void requireCardsIn(String currency) {
         if (!cards().accepts(currency)) {
-            throw Problem.conflict("Card payment is not available in " + currency + ". Pay by bank transfer.");
+            throw ProblemException.conflict("Card payment is not available in " + currency + ". Pay by bank transfer.");
         }
     }
 

@@ -5,9 +5,9 @@ import io.penstock.billing.invoice.Invoices;
 import io.penstock.billing.payment.provider.Refund;
 import io.penstock.billing.payment.provider.RefundResult;
 import io.penstock.billing.store.Ids;
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import java.time.Instant;
@@ -58,10 +58,10 @@ public class Refunds {
                 continue;
             }
             if (payment.isHeldByDispute()) {
-                throw Problem.conflict("The card payment is disputed, so the bank already holds the money.");
+                throw ProblemException.conflict("The card payment is disputed, so the bank already holds the money.");
             }
             if (payment.kind != Payment.Kind.BANK_TRANSFER && !providers.hasCards()) {
-                throw Problem.conflict("The invoice was paid by card, and Stripe is no longer configured.");
+                throw ProblemException.conflict("The invoice was paid by card, and Stripe is no longer configured.");
             }
             store(payment, part);
             left -= part;

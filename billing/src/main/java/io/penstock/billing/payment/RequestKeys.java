@@ -2,7 +2,7 @@ package io.penstock.billing.payment;
 
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.support.sql.Sql;
-import io.penstock.billing.web.Caller;
+import io.penstock.support.web.CurrentStatement;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -16,9 +16,9 @@ public class RequestKeys {
 
     private final Sql sql;
     private final BillingClock clock;
-    private final Caller caller;
+    private final CurrentStatement caller;
 
-    RequestKeys(Sql sql, BillingClock clock, Caller caller) {
+    RequestKeys(Sql sql, BillingClock clock, CurrentStatement caller) {
         this.sql = sql;
         this.clock = clock;
         this.caller = caller;
@@ -32,7 +32,7 @@ public class RequestKeys {
         if (key == null || key.isBlank()) {
             return work.get();
         }
-        byte[] name = (caller.id() + "\n" + operation + "\n" + key).getBytes(StandardCharsets.UTF_8);
+        byte[] name = (caller.get().subject() + "\n" + operation + "\n" + key).getBytes(StandardCharsets.UTF_8);
         return sql.first(
                         "select result from request_key where org_id = ? and digest = sha256(?)",
                         row -> row.getString(1),

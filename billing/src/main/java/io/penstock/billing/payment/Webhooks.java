@@ -2,9 +2,10 @@ package io.penstock.billing.payment;
 
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.payment.provider.CardProvider;
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Instant;
 import java.util.Optional;
@@ -42,7 +43,7 @@ class Webhooks {
         try {
             verified = providers.cards().verify(body, signature);
         } catch (IllegalArgumentException refused) {
-            throw Problem.of(400, "invalid_request", refused.getMessage());
+            throw ProblemException.of(ErrorCode.INVALID_REQUEST, refused.getMessage());
         }
         Instant now = clock.now();
         verified.ifPresent(event -> transactions.worker(() -> sql.update(

@@ -9,7 +9,7 @@ import io.penstock.billing.payment.Refunds;
 import io.penstock.billing.payment.RequestKeys;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.web.Bodies;
-import io.penstock.billing.web.Caller;
+import io.penstock.support.web.CurrentStatement;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.POST;
@@ -25,7 +25,7 @@ import org.jboss.resteasy.reactive.ResponseStatus;
 public class MoneyResource {
     private final Transactions transactions;
     private final Bodies bodies;
-    private final Caller caller;
+    private final CurrentStatement caller;
     private final RequestKeys keys;
     private final Credits credits;
     private final Invoices invoices;
@@ -35,7 +35,7 @@ public class MoneyResource {
     MoneyResource(
             Transactions transactions,
             Bodies bodies,
-            Caller caller,
+            CurrentStatement caller,
             RequestKeys keys,
             Credits credits,
             Invoices invoices,
@@ -63,9 +63,9 @@ public class MoneyResource {
                     "credit",
                     key,
                     () -> form.prepaid()
-                            ? credits.prepay(org, form.amount(), form.reason(), caller.id())
+                            ? credits.prepay(org, form.amount(), form.reason(), caller.get().subject())
                                     .id()
-                            : credits.grant(org, form.amount(), form.reason(), form.expiresAt(), caller.id())
+                            : credits.grant(org, form.amount(), form.reason(), form.expiresAt(), caller.get().subject())
                                     .id());
             return credits.view(org, id);
         });
@@ -75,7 +75,7 @@ public class MoneyResource {
     @Path("/staff/tenants/{org}/credits/{id}/actions/approve")
     public CreditView approveCredit(@PathParam("org") String org, @PathParam("id") String id, byte[] body) {
         bodies.read(body, StaffForms.Empty.class);
-        return transactions.change(org, () -> credits.approve(org, id, caller.id()));
+        return transactions.change(org, () -> credits.approve(org, id, caller.get().subject()));
     }
 
     @POST

@@ -2,8 +2,8 @@ package io.penstock.billing.staff;
 
 import io.penstock.billing.credit.Credits;
 import io.penstock.billing.dunning.Suspension;
-import io.penstock.billing.web.Problem;
 import io.penstock.billing.web.Texts;
+import io.penstock.support.problem.ProblemException;
 import jakarta.validation.constraints.NotBlank;
 import jakarta.validation.constraints.NotNull;
 import java.time.Instant;
@@ -44,7 +44,7 @@ final class StaffForms {
         Credit {
             prepaid = Boolean.TRUE.equals(prepaid);
             if (prepaid && expiresAt != null) {
-                throw Problem.invalid("expires_at", "money that the tenant has paid cannot expire");
+                throw ProblemException.invalid("expires_at", "money that the tenant has paid cannot expire");
             }
         }
     }

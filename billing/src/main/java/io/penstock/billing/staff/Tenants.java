@@ -13,11 +13,11 @@ import io.penstock.billing.entitlement.Overrides;
 import io.penstock.billing.entitlement.Standing;
 import io.penstock.billing.invoice.InvoiceView;
 import io.penstock.billing.invoice.Invoices;
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.subscription.Estimates;
 import io.penstock.billing.web.Page;
-import io.penstock.billing.web.Problem;
 import io.penstock.billing.web.Texts;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -123,7 +123,7 @@ class Tenants {
         return Arrays.stream(Standing.State.values())
                 .filter(state -> state.name().equalsIgnoreCase(name.strip()))
                 .findFirst()
-                .orElseThrow(() -> Problem.invalid(
+                .orElseThrow(() -> ProblemException.invalid(
                         "state",
                         "one of " + Arrays.toString(Standing.State.values()).toLowerCase(Locale.ROOT)));
     }

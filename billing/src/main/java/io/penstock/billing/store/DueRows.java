@@ -1,22 +1,22 @@
 package io.penstock.billing.store;
 
+import io.penstock.support.job.Backoff;
+import io.penstock.support.job.JobTable;
 import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 
-/**
- * Works through the rows of a table whose {@code next_at} has come. Taking a row postpones it by a pause that doubles
- * with its {@code tries}, from one minute to an hour. That hides it from other processes and retries it after a failure
- * or a crash, unless the work sets {@code next_at} itself.
- */
+/** Works through the due rows of a {@link JobTable} with the columns {@code next_at} and {@code tries}. */
 @ApplicationScoped
 public class DueRows {
     private static final Logger LOG = Logger.getLogger(DueRows.class);
     private static final int MAX_PER_ROUND = 2_000;
+    private static final Backoff RETRY = new Backoff(Duration.ofMinutes(1), Duration.ofHours(1));
 
     private final Transactions transactions;
     private final Sql sql;
@@ -28,12 +28,7 @@ public class DueRows {
 
     /** Calls {@code work} outside any transaction. {@code table} and its primary key {@code key} must be constants. */
     public <T> void each(String table, String key, Supplier<Instant> clock, Sql.Row<T> reader, Consumer<T> work) {
-        String take = """
-                update %1$s set tries = tries + 1,
-                       next_at = ?::timestamptz + least(interval '1 minute' * (1 << least(tries, 6)), interval '1 hour')
-                where %2$s = (select %2$s from %1$s where next_at <= ? order by next_at limit 1 for update skip locked)
-                returning *
-                """.formatted(table, key);
+        String take = new JobTable(table, key, "next_at", "tries", RETRY).take("?::timestamptz");
         for (int i = 0; i < MAX_PER_ROUND; i++) {
             Instant now = clock.get();
             Optional<T> row = transactions.worker(() -> {

@@ -8,7 +8,8 @@ import io.penstock.billing.customer.Customer;
 import io.penstock.billing.money.Money;
 import io.penstock.billing.payment.Payments;
 import io.penstock.billing.tax.TaxRates;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.inject.Singleton;
 import java.util.Optional;
 
@@ -37,14 +38,13 @@ class FirstPurchase {
         this.taxRates = taxRates;
     }
 
-    Optional<Problem> refusal(Customer customer, PlanVersion target) {
+    Optional<ProblemException> refusal(Customer customer, PlanVersion target) {
         if (owners.hasPaid(customer.orgId)) {
             return Optional.empty();
         }
         if (owners.oweElsewhere(customer)) {
-            return Optional.of(Problem.of(
-                    402,
-                    "payment_required",
+            return Optional.of(ProblemException.of(
+                    ErrorCode.PAYMENT_REQUIRED,
                     "One of the owners has or had another organisation whose first invoice is unpaid or still to come."
                             + " You can choose a paid plan once it is paid. Support can help you sooner."));
         }
@@ -61,7 +61,7 @@ class FirstPurchase {
     }
 
     /** A transfer takes days, so the amount asked for is a whole month's fee, which covers an upgrade on any day. */
-    private Optional<Problem> missingPayment(Customer customer, PlanVersion target) {
+    private Optional<ProblemException> missingPayment(Customer customer, PlanVersion target) {
         PriceBook book = catalog.current();
         long fee = target.price(customer.currency);
         long least = Math.max(1, book.terms(customer.currency).minimumCharge());
@@ -69,9 +69,8 @@ class FirstPurchase {
         if (missing <= 0 || payments.hasWorkingCard(customer.orgId)) {
             return Optional.empty();
         }
-        return Optional.of(Problem.of(
-                402,
-                "payment_required",
+        return Optional.of(ProblemException.of(
+                ErrorCode.PAYMENT_REQUIRED,
                 "Your first paid plan is paid in advance. "
                         + (payments.takesCardsIn(customer.currency) ? "Enter a card, or transfer " : "Transfer ")
                         + Money.format(missing, customer.currency) + " with the reference " + customer.orgId
@@ -80,12 +79,12 @@ class FirstPurchase {
     }
 
     /** Staff approve an organisation by assigning its first paid plan. */
-    private Optional<Problem> missingApproval(Customer customer, PlanVersion target) {
+    private Optional<ProblemException> missingApproval(Customer customer, PlanVersion target) {
         if (subscriptions.timeline(customer.orgId).phases().stream()
                 .anyMatch(phase -> phase.plan().priced())) {
             return Optional.empty();
         }
-        return Optional.of(Problem.conflict("Your first paid plan needs approval. Ask support to put organisation "
+        return Optional.of(ProblemException.conflict("Your first paid plan needs approval. Ask support to put organisation "
                 + customer.orgId + " on the " + target.name() + " plan."));
     }
 }

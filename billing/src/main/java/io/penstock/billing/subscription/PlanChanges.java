@@ -10,12 +10,12 @@ import io.penstock.billing.payment.Payments;
 import io.penstock.billing.payment.UpfrontCharge;
 import io.penstock.billing.rating.Interval;
 import io.penstock.billing.store.Transactions;
-import io.penstock.billing.web.Etags;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 
 /** Changes of plan that a tenant or staff ask for. */
@@ -60,7 +60,7 @@ public class PlanChanges {
         SubscriptionRow row = schedule.advance(customer, now);
         PlanVersion plan = quotes.newest(customer, planKey, any -> true);
         if (customer.closed) {
-            throw Problem.conflict("The organisation is closed.");
+            throw ProblemException.conflict("The organisation is closed.");
         }
         if (plan.equals(subscriptions.plan(row)) && row.trialEndsAt == null) {
             schedule.withdraw(row, now);
@@ -90,20 +90,19 @@ public class PlanChanges {
                 first.dueNow(),
                 "Upgrade to " + first.target().name());
         if (charge instanceof UpfrontCharge.NeedsAuthentication(String url)) {
-            throw Problem.of(
-                    402,
-                    "payment_failed",
+            throw ProblemException.of(
+                    ErrorCode.PAYMENT_FAILED,
                     "Your bank asks you to authenticate the payment. Do that from the console's Plan page, then choose"
-                            + " the plan again. The card is charged only once.",
-                    Map.of("authentication_url", url));
+                            + " the plan again. The card is charged only once.")
+                    .param("authentication_url", url);
         }
         if (charge instanceof UpfrontCharge.Refused refused) {
-            throw Problem.of(402, "payment_failed", refused.detail());
+            throw ProblemException.of(ErrorCode.PAYMENT_FAILED, refused.detail());
         }
         transactions.change(orgId, () -> {
             Quote quote = accepted(orgId, planKey, ifMatch, now);
             if (quote.action() != Quote.Action.KEEP && quote.dueNow() != first.dueNow()) {
-                throw Problem.conflict("The price changed during the upgrade. Look at the preview and try again.");
+                throw ProblemException.conflict("The price changed during the upgrade. Look at the preview and try again.");
             }
             Optional<String> invoiceId = apply(orgId, quote, now);
             if (charge instanceof UpfrontCharge.Paid paid && invoiceId.isPresent()) {
@@ -116,7 +115,7 @@ public class PlanChanges {
     private Quote accepted(String orgId, String planKey, String ifMatch, Instant now) {
         Customer customer = customers.get(orgId);
         SubscriptionRow row = schedule.advance(customer, now);
-        Etags.check(ifMatch, Etags.of(row.revision));
+        Etags.checkLeniently(ifMatch, Etags.ofVersion(row.revision));
         Quote quote = quotes.quote(customer, row, planKey, now);
         if (!quote.refusals().isEmpty()) {
             throw quote.refusals().getFirst();

@@ -2,7 +2,7 @@ package io.penstock.billing.subscription;
 
 import io.penstock.billing.catalog.PlanVersion;
 import io.penstock.billing.invoice.Draft;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ProblemException;
 import java.time.Instant;
 import java.util.List;
 
@@ -18,7 +18,7 @@ record Quote(
         Instant effectiveAt,
         Draft draft,
         List<Excess> excess,
-        List<Problem> refusals) {
+        List<ProblemException> refusals) {
 
     enum Action {
         /** The present plan was chosen. That withdraws a scheduled change and confirms a trial. */

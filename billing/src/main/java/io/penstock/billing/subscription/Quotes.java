@@ -15,13 +15,13 @@ import io.penstock.billing.rating.Timeline;
 import io.penstock.billing.subscription.Quote.Action;
 import io.penstock.billing.tax.Tax;
 import io.penstock.billing.tax.TaxRates;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.inject.Singleton;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -62,15 +62,14 @@ class Quotes {
                 ? present
                 : newest(
                         customer, planKey, plan -> plan.isPublic() || plan.key().equals(defaultPlan));
-        List<Problem> refusals = new ArrayList<>();
+        List<ProblemException> refusals = new ArrayList<>();
         if (customer.closed) {
-            refusals.add(Problem.conflict("The organisation is closed."));
+            refusals.add(ProblemException.conflict("The organisation is closed."));
         }
         boolean keep = target.key().equals(present.key());
         if (target.priced() && !customer.hasCompleteProfile() && (!keep || row.trialEndsAt != null)) {
-            refusals.add(Problem.of(
-                    422,
-                    "validation_failed",
+            refusals.add(ProblemException.of(
+                    ErrorCode.VALIDATION_FAILED,
                     "A paid plan needs a complete billing profile: legal name, address, city and country."));
         }
         boolean upgrade = target.price(customer.currency) > present.price(customer.currency)
@@ -132,7 +131,7 @@ class Quotes {
         PriceBook book = catalog.current();
         PlanVersion plan = book.newest(clean(planKey))
                 .filter(allowed)
-                .orElseThrow(() -> Problem.invalid(
+                .orElseThrow(() -> ProblemException.invalid(
                         "plan",
                         "one of "
                                 + book.offers().stream()
@@ -140,7 +139,7 @@ class Quotes {
                                         .map(PlanVersion::key)
                                         .collect(Collectors.joining(", "))));
         if (plan.priced() && !book.currencies().containsKey(customer.currency)) {
-            throw Problem.invalid(
+            throw ProblemException.invalid(
                     "plan",
                     "it is not sold in " + customer.currency + "; choose another currency in the billing profile");
         }
@@ -151,17 +150,16 @@ class Quotes {
         return planKey == null ? "" : planKey.strip().toLowerCase(Locale.ROOT);
     }
 
-    private static Problem overdue(InvoiceView invoice) {
-        return Problem.of(
-                402, "payment_required", "Invoice " + invoice.number() + " is overdue. Pay it before you upgrade.");
+    private static ProblemException overdue(InvoiceView invoice) {
+        return ProblemException.of(
+                ErrorCode.PAYMENT_REQUIRED, "Invoice " + invoice.number() + " is overdue. Pay it before you upgrade.");
     }
 
-    private static Problem infeasible(PlanVersion target, List<Excess> excess) {
-        return Problem.of(
-                409,
-                "plan_not_feasible",
+    private static ProblemException infeasible(PlanVersion target, List<Excess> excess) {
+        return ProblemException.of(
+                ErrorCode.PLAN_NOT_FEASIBLE,
                 "The organisation is over these limits of the " + target.name() + " plan: " + Excess.describe(excess)
-                        + ". Remove what you do not need (a stream counts with its max_bytes), then try again.",
-                Map.of("excess", excess));
+                        + ". Remove what you do not need (a stream counts with its max_bytes), then try again.")
+                .param("excess", excess);
     }
 }

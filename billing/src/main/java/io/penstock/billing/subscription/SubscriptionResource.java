@@ -10,8 +10,10 @@ import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.rating.StorageEstimate;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.web.Bodies;
-import io.penstock.billing.web.Etags;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
+import io.penstock.support.web.Tagged;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.NotBlank;
 import jakarta.ws.rs.GET;
@@ -25,6 +27,7 @@ import jakarta.ws.rs.core.Response;
 import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** An organisation's subscription, the preview of a change, and what storage costs on its plan. */
 @Path("/internal/v1")
@@ -54,7 +57,7 @@ public class SubscriptionResource {
             Instant trialEndsAt,
             Upcoming scheduled,
             Object standing,
-            String etag) {}
+            String etag) implements Tagged {}
 
     record Upcoming(String plan, int version, String name, Instant effectiveAt, List<Excess> excess) {}
 
@@ -100,14 +103,14 @@ public class SubscriptionResource {
 
     @GET
     @Path("/orgs/{org}/subscription")
-    public Response get(@PathParam("org") String org) {
+    public RestResponse<View> get(@PathParam("org") String org) {
         View view = transactions.change(org, () -> view(customers.get(org), subscriptions.now()));
-        return Etags.answer(view, view.etag());
+        return Etags.ok(view);
     }
 
     @PUT
     @Path("/orgs/{org}/subscription")
-    public Response put(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, byte[] body) {
+    public RestResponse<View> put(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, byte[] body) {
         changes.choose(org, bodies.read(body, Choice.class).plan(), ifMatch, subscriptions.now());
         return get(org);
     }
@@ -123,7 +126,7 @@ public class SubscriptionResource {
     @Path("/orgs/{org}/usage/estimate")
     public StorageEstimate estimate(@PathParam("org") String org, @QueryParam("storage_bytes") String bytes) {
         if (bytes == null || !BYTE_COUNT.matcher(bytes.strip()).matches()) {
-            throw Problem.invalid("storage_bytes", "a whole number of bytes with at most 17 digits");
+            throw ProblemException.invalid("storage_bytes", "a whole number of bytes with at most 17 digits");
         }
         return transactions.tenant(
                 org,
@@ -142,7 +145,7 @@ public class SubscriptionResource {
                 row.trialEndsAt,
                 upcoming(customer, row),
                 entitled.standing(customer.orgId),
-                Etags.of(row.revision));
+                Etags.ofVersion(row.revision));
     }
 
     private Upcoming upcoming(Customer customer, SubscriptionRow row) {
@@ -176,9 +179,9 @@ public class SubscriptionResource {
                 draft.tax(),
                 draft.creditsApplied(),
                 draft.total(),
-                quote.refusals().stream().noneMatch(refusal -> refusal.code().equals("plan_not_feasible")),
+                quote.refusals().stream().noneMatch(refusal -> refusal.code() == ErrorCode.PLAN_NOT_FEASIBLE),
                 quote.excess(),
-                quote.refusals().stream().map(Problem::getMessage).toList(),
+                quote.refusals().stream().map(ProblemException::getMessage).toList(),
                 warnings.of(customer.orgId, quote.target()));
     }
 }

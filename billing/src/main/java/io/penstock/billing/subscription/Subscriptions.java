@@ -11,8 +11,9 @@ import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.rating.Accrual;
 import io.penstock.billing.rating.Phase;
 import io.penstock.billing.rating.Timeline;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
-import io.penstock.billing.web.Problem;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
@@ -54,7 +55,7 @@ public class Subscriptions {
         PlanVersion plan = customer.initialPlan == null
                 ? book.defaultVersion()
                 : book.newest(customer.initialPlan)
-                        .orElseThrow(() -> Problem.invalid("initial_plan", "the catalogue has no such plan"));
+                        .orElseThrow(() -> ProblemException.invalid("initial_plan", "the catalogue has no such plan"));
         Instant now = clock.now();
         SubscriptionRow row = new SubscriptionRow();
         row.orgId = customer.orgId;
@@ -83,7 +84,7 @@ public class Subscriptions {
     SubscriptionRow row(String orgId) {
         SubscriptionRow row = entities.find(SubscriptionRow.class, orgId);
         if (row == null) {
-            throw Problem.notFound("There is no such organisation.");
+            throw ProblemException.of(ErrorCode.NOT_FOUND, "There is no such organisation.");
         }
         return row;
     }

@@ -1,7 +1,7 @@
 package io.penstock.billing.usage;
 
 import io.penstock.billing.money.BillingPeriod;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ProblemException;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.OffsetDateTime;
@@ -53,7 +53,7 @@ record UsageQuery(
         to = to == null ? BillingPeriod.of(now).end() : to;
         from = from == null ? BillingPeriod.of(to.minusNanos(1)).start() : from;
         if (!from.isBefore(to)) {
-            throw Problem.invalid("from", "it must be before the end of the range, " + to);
+            throw ProblemException.invalid("from", "it must be before the end of the range, " + to);
         }
         Meter meter = choice(parameters, "meter", Meter.class, null);
         return new UsageQuery(
@@ -69,7 +69,7 @@ record UsageQuery(
     private static String value(Map<String, List<String>> parameters, String name) {
         List<String> values = parameters.getOrDefault(name, List.of());
         if (values.size() > 1) {
-            throw Problem.invalid(name, "give it once");
+            throw ProblemException.invalid(name, "give it once");
         }
         return values.isEmpty() || values.getFirst().isBlank()
                 ? null
@@ -86,11 +86,11 @@ record UsageQuery(
                     ? LocalDate.parse(text).atStartOfDay().toInstant(ZoneOffset.UTC)
                     : OffsetDateTime.parse(text).toInstant();
         } catch (DateTimeParseException _) {
-            throw Problem.invalid(
+            throw ProblemException.invalid(
                     name, "write a date as 2026-12-01 or a time as 2026-12-01T08:00:00Z; in a URL, + is written %2B");
         }
         if (time.isBefore(Instant.EPOCH) || time.isAfter(LATEST)) {
-            throw Problem.invalid(name, "the year must be from 1970 to 8999");
+            throw ProblemException.invalid(name, "the year must be from 1970 to 8999");
         }
         return time;
     }
@@ -105,7 +105,7 @@ record UsageQuery(
         return Arrays.stream(choices)
                 .filter(choice -> choice.name().equalsIgnoreCase(text))
                 .findFirst()
-                .orElseThrow(() -> Problem.invalid(
+                .orElseThrow(() -> ProblemException.invalid(
                         name,
                         Arrays.stream(choices)
                                 .map(choice -> choice.name().toLowerCase(Locale.ROOT))
@@ -115,7 +115,7 @@ record UsageQuery(
     private static String id(Map<String, List<String>> parameters, String name) {
         String text = value(parameters, name);
         if (text != null && !ID.matcher(text).matches()) {
-            throw Problem.invalid(name, "it is not an id");
+            throw ProblemException.invalid(name, "it is not an id");
         }
         return text;
     }

@@ -2,10 +2,10 @@ package io.penstock.billing.usage;
 
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.customer.Customers;
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.usage.UsageQuery.Granularity;
-import io.penstock.billing.web.Problem;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
@@ -66,7 +66,7 @@ public class UsageResource {
                             .count())
                     .sum();
             if (points > MAX_POINTS) {
-                throw Problem.invalid(
+                throw ProblemException.invalid(
                         "granularity",
                         "the answer would have more than " + MAX_POINTS
                                 + " points; choose a shorter range, a coarser granularity, one meter or one project");

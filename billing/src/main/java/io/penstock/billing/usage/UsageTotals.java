@@ -3,8 +3,8 @@ package io.penstock.billing.usage;
 import static java.time.temporal.ChronoUnit.HOURS;
 
 import io.penstock.billing.clock.BillingClock;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
-import io.penstock.billing.web.Problem;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -145,7 +145,7 @@ public class UsageTotals {
         if (cursor != null) {
             Matcher parts = CURSOR.matcher(cursor);
             if (!parts.matches()) {
-                throw Problem.invalid("cursor", "it is not a cursor of this list");
+                throw ProblemException.invalid("cursor", "it is not a cursor of this list");
             }
             afterHour = Instant.ofEpochSecond(Long.parseLong(parts.group(1)));
             afterAccount = parts.group(2);

@@ -5,7 +5,10 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
-import io.penstock.billing.web.Problem.FieldError;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.problem.ProblemException.InvalidParameter;
+import io.penstock.support.web.ApiJson;
 import jakarta.inject.Singleton;
 import jakarta.validation.Validator;
 import java.io.IOException;
@@ -17,7 +20,6 @@ import java.util.stream.Collectors;
 /** Reads request bodies strictly and checks their Bean Validation constraints. */
 @Singleton
 public class Bodies {
-    private static final byte[] EMPTY_OBJECT = {'{', '}'};
     private static final Pattern ELEMENT = Pattern.compile("\\.<[^>]*>");
 
     private final ObjectMapper json;
@@ -30,17 +32,20 @@ public class Bodies {
 
     /** A missing body counts as an empty object. */
     public <T> T read(byte[] body, Class<T> type) {
-        T value = parse(body == null || body.length == 0 ? EMPTY_OBJECT : body, type);
+        T value = parse(ApiJson.orEmpty(body), type);
         if (value == null) {
-            throw Problem.of(400, "invalid_request", "The body must be a JSON object.");
+            throw ProblemException.of(ErrorCode.INVALID_REQUEST, "The body must be a JSON object.");
         }
-        List<FieldError> errors = validator.validate(value).stream()
+        List<InvalidParameter> errors = validator.validate(value).stream()
                 .map(violation ->
-                        new FieldError(jsonName(violation.getPropertyPath().toString()), violation.getMessage()))
-                .sorted(Comparator.comparing(FieldError::field))
+                        new InvalidParameter(jsonName(violation.getPropertyPath().toString()), "value", violation.getMessage(), "body"))
+                .sorted(Comparator.comparing(InvalidParameter::field))
                 .toList();
         if (!errors.isEmpty()) {
-            throw Problem.fields(422, "validation_failed", errors);
+            String detail = errors.stream()
+                    .map(error -> error.field() + ": " + error.reason())
+                    .collect(Collectors.joining("; "));
+            throw ProblemException.invalid(detail).withInvalid(errors);
         }
         return value;
     }
@@ -49,25 +54,17 @@ public class Bodies {
         try {
             return json.readValue(body, type);
         } catch (UnrecognizedPropertyException unknown) {
-            throw refused("unknown_field", unknown, "there is no such field; see /v1/openapi.json");
+            throw ApiJson.unknownField(ApiJson.field(unknown));
         } catch (JsonMappingException wrong) {
-            if (wrong.getCause() instanceof Problem problem) {
+            if (wrong.getCause() instanceof ProblemException problem) {
                 throw problem;
             }
             boolean integer = wrong instanceof MismatchedInputException input
                     && (input.getTargetType() == Long.class || input.getTargetType() == long.class);
-            throw refused("invalid_request", wrong, integer ? "a whole number is needed" : "the value is not allowed");
+            throw ProblemException.invalidField(ErrorCode.INVALID_REQUEST, ApiJson.field(wrong), "type", integer ? "a whole number is needed" : "the value is not allowed");
         } catch (IOException syntax) {
-            throw Problem.of(400, "invalid_request", "The body is not valid JSON.");
+            throw ProblemException.of(ErrorCode.INVALID_REQUEST, "The body is not valid JSON.");
         }
-    }
-
-    private static Problem refused(String code, JsonMappingException at, String message) {
-        String field = at.getPath().stream()
-                .map(step -> step.getFieldName() == null ? "[" + step.getIndex() + "]" : step.getFieldName())
-                .collect(Collectors.joining("."))
-                .replace(".[", "[");
-        return Problem.fields(400, code, List.of(new FieldError(field.isEmpty() ? "body" : field, message)));
     }
 
     private static String jsonName(String propertyPath) {

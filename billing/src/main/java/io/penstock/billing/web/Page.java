@@ -1,5 +1,6 @@
 package io.penstock.billing.web;
 
+import io.penstock.support.problem.ProblemException;
 import java.util.List;
 import java.util.function.Function;
 
@@ -14,7 +15,7 @@ public record Page<T>(List<T> data, String nextCursor) {
             return DEFAULT_LIMIT;
         }
         if (asked < 1 || asked > MAX_LIMIT) {
-            throw Problem.invalid("limit", "1 to " + MAX_LIMIT);
+            throw ProblemException.invalid("limit", "1 to " + MAX_LIMIT);
         }
         return asked;
     }

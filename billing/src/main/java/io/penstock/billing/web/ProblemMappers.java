@@ -1,5 +1,8 @@
 package io.penstock.billing.web;
 
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.ws.rs.WebApplicationException;
 import jakarta.ws.rs.core.Response;
 import java.sql.SQLException;
@@ -15,14 +18,19 @@ class ProblemMappers {
     /** SQLSTATE prefixes of failures that a retry can overcome: connection, rollback, resources, lock, shutdown. */
     private static final List<String> TRANSIENT_STATES = List.of("08", "40", "53", "55P03", "57");
 
-    record Body(int status, String code, String detail, Map<String, ?> params, List<Problem.FieldError> errors) {}
+    record Body(int status, String code, String detail, Map<String, ?> params, List<FieldError> errors) {}
+
+    record FieldError(String field, String message) {}
 
     @ServerExceptionMapper
-    Response problem(Problem problem) {
-        return Response.status(problem.status())
+    Response problem(ProblemException problem) {
+        ProblemCode code = problem.code();
+        List<FieldError> errors = problem.invalidParameters().stream()
+                .map(invalid -> new FieldError(invalid.field(), invalid.reason()))
+                .toList();
+        return Response.status(code.status())
                 .type("application/problem+json")
-                .entity(new Body(
-                        problem.status(), problem.code(), problem.getMessage(), problem.params(), problem.errors()))
+                .entity(new Body(code.status(), code.code(), problem.getMessage(), problem.params(), errors))
                 .build();
     }
 
@@ -31,23 +39,23 @@ class ProblemMappers {
         int status = failure.getResponse().getStatus();
         return problem(
                 status == 404
-                        ? Problem.notFound("There is no such thing.")
-                        : Problem.of(400, "invalid_request", "The request cannot be understood."));
+                        ? ProblemException.of(ErrorCode.NOT_FOUND, "There is no such thing.")
+                        : ProblemException.of(ErrorCode.INVALID_REQUEST, "The request cannot be understood."));
     }
 
     @ServerExceptionMapper
     Response unexpected(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof Problem problem) {
+            if (cause instanceof ProblemException problem) {
                 return problem(problem);
             }
             if (cause instanceof SQLException sql && isTransient(sql.getSQLState())) {
                 LOG.warnf("the database is not available: %s", sql.toString());
-                return problem(Problem.unavailable("Billing is not available at the moment. Try again."));
+                return problem(ProblemException.of(ErrorCode.UNAVAILABLE, "Billing is not available at the moment. Try again."));
             }
         }
         LOG.error("a request failed", failure);
-        return problem(Problem.of(500, "internal", "Billing failed."));
+        return problem(ProblemException.of(ErrorCode.INTERNAL, "Billing failed."));
     }
 
     /** The connection pool's own failures have no state. */

@@ -1,5 +1,6 @@
 package io.penstock.billing.web;
 
+import io.penstock.support.problem.ProblemException;
 import java.text.Normalizer;
 import java.util.List;
 import java.util.Locale;
@@ -23,10 +24,10 @@ public final class Texts {
                 .replaceAll(" ")
                 .strip();
         if (clean.length() > maxLength) {
-            throw Problem.invalid(field, "at most " + maxLength + " characters");
+            throw ProblemException.invalid(field, "at most " + maxLength + " characters");
         }
         if (UNPRINTABLE.matcher(clean).find()) {
-            throw Problem.invalid(field, "control characters are not allowed");
+            throw ProblemException.invalid(field, "control characters are not allowed");
         }
         return clean.isEmpty() ? null : clean;
     }
@@ -34,7 +35,7 @@ public final class Texts {
     public static String requiredLine(String field, String text, int maxLength) {
         String clean = line(field, text, maxLength);
         if (clean == null) {
-            throw Problem.invalid(field, "a value is needed");
+            throw ProblemException.invalid(field, "a value is needed");
         }
         return clean;
     }
@@ -45,7 +46,7 @@ public final class Texts {
             return List.of();
         }
         if (addresses.size() > maxCount) {
-            throw Problem.invalid(field, "at most " + maxCount + " addresses");
+            throw ProblemException.invalid(field, "at most " + maxCount + " addresses");
         }
         return addresses.stream()
                 .map(address -> email(field, address))
@@ -56,7 +57,7 @@ public final class Texts {
     private static String email(String field, String address) {
         String clean = requiredLine(field, address, MAX_EMAIL_LENGTH).toLowerCase(Locale.ROOT);
         if (!EMAIL.matcher(clean).matches()) {
-            throw Problem.invalid(field, "\"" + clean + "\" is not a mail address");
+            throw ProblemException.invalid(field, "\"" + clean + "\" is not a mail address");
         }
         return clean;
     }

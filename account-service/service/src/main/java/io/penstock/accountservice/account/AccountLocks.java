@@ -1,9 +1,10 @@
 package io.penstock.accountservice.account;
 
-import io.penstock.accountservice.problem.ProblemException;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.AccountState;
 import io.penstock.accountservice.store.Accounts;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 
 /** Takes an account for a change, within a transaction. */
 public final class AccountLocks {
@@ -12,7 +13,7 @@ public final class AccountLocks {
     /** The account, locked; a problem when it does not exist or is being deleted. */
     public static AccountEntity alive(Accounts accounts, String accountId) {
         AccountEntity account = accounts.lock(accountId)
-                .orElseThrow(() -> ProblemException.notFound("there is no account " + accountId));
+                .orElseThrow(() -> ProblemException.of(ErrorCode.NOT_FOUND, "there is no account " + accountId));
         requireAlive(account);
         return account;
     }
@@ -21,15 +22,15 @@ public final class AccountLocks {
     public static AccountEntity active(Accounts accounts, String accountId) {
         AccountEntity account = alive(accounts, accountId);
         if (account.state != AccountState.ACTIVE) {
-            throw ProblemException.conflict("account_suspended", "account " + accountId + " is suspended");
+            throw ProblemException.of(409, "account_suspended", "account " + accountId + " is suspended");
         }
         return account;
     }
 
     static void requireAlive(AccountEntity account) {
         if (account.state == AccountState.DELETING || account.state == AccountState.DELETED) {
-            throw ProblemException.conflict(
-                    "account_deleted", "account " + account.accountId + " is deleted and its id is not used again");
+            throw ProblemException.of(
+                    409, "account_deleted", "account " + account.accountId + " is deleted and its id is not used again");
         }
     }
 }

@@ -2,7 +2,6 @@ package io.penstock.accountservice.account;
 
 import io.penstock.accountservice.audit.AuditLog;
 import io.penstock.accountservice.custody.KeyRef;
-import io.penstock.accountservice.problem.ProblemException;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.AccountState;
 import io.penstock.accountservice.store.Accounts;
@@ -12,6 +11,8 @@ import io.penstock.claims.AccountClaims;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.statement.Statement;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.security.SecureRandom;
@@ -89,14 +90,14 @@ public class AccountService {
     private Put change(Statement statement, AccountEntity account, AccountSpec spec) {
         AccountLocks.requireAlive(account);
         if (spec.generation() < account.generation) {
-            throw ProblemException.conflict(
-                    "version_mismatch", "generation " + spec.generation() + " is older than " + account.generation);
+            throw ProblemException.of(
+                    409, "version_mismatch", "generation " + spec.generation() + " is older than " + account.generation);
         }
         // As records, so that a field this version adds does not make an old wish another one.
         boolean same = spec.equals(specs.of(account));
         if (spec.generation() == account.generation && !same) {
-            throw ProblemException.conflict(
-                    "version_mismatch", "generation " + account.generation + " is known with another content");
+            throw ProblemException.of(
+                    409, "version_mismatch", "generation " + account.generation + " is known with another content");
         }
         if (same) {
             return new Put(false, account.syncState() != SyncState.SYNCED);
@@ -125,7 +126,7 @@ public class AccountService {
     public AccountEntity get(String accountId) {
         AccountEntity account = accounts.findById(accountId);
         if (account == null) {
-            throw ProblemException.notFound("there is no account " + accountId);
+            throw ProblemException.of(ErrorCode.NOT_FOUND, "there is no account " + accountId);
         }
         return account;
     }
@@ -134,7 +135,7 @@ public class AccountService {
     public boolean delete(Statement statement, String accountId) {
         return QuarkusTransaction.requiringNew().call(() -> {
             AccountEntity account = accounts.lock(accountId)
-                    .orElseThrow(() -> ProblemException.notFound("there is no account " + accountId));
+                    .orElseThrow(() -> ProblemException.of(ErrorCode.NOT_FOUND, "there is no account " + accountId));
             if (account.state == AccountState.DELETED || account.state == AccountState.DELETING) {
                 return false;
             }

@@ -2,7 +2,6 @@ package io.penstock.accountservice.account;
 
 import io.penstock.accountservice.custody.KeyRef;
 import io.penstock.accountservice.custody.KeyVault;
-import io.penstock.accountservice.problem.ProblemException;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.AccountState;
 import io.penstock.accountservice.store.Accounts;
@@ -16,6 +15,7 @@ import io.penstock.accountservice.store.Revocations;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.SigningKey;
 import io.penstock.claims.ValidationResults;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.util.ArrayList;

@@ -3,7 +3,6 @@ package io.penstock.accountservice.account;
 import io.penstock.accountservice.audit.AuditLog;
 import io.penstock.accountservice.custody.KeyRef;
 import io.penstock.accountservice.custody.KeyVault;
-import io.penstock.accountservice.problem.ProblemException;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.GroupEntity;
@@ -14,6 +13,8 @@ import io.penstock.accountservice.store.KeyVersionEntity;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.KeyType;
 import io.penstock.statement.Statement;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
@@ -174,13 +175,13 @@ public class GroupService {
         return groups.ofAccount(accountId, groupId)
                 .filter(group -> !group.internal)
                 .orElseThrow(() ->
-                        ProblemException.notFound("account " + accountId + " has no signing-key group " + groupId));
+                        ProblemException.of(ErrorCode.NOT_FOUND, "account " + accountId + " has no signing-key group " + groupId));
     }
 
     /** A problem unless the group issues users. */
     public static void requireActive(GroupEntity group) {
         if (group.state != GroupState.ACTIVE) {
-            throw ProblemException.conflict("group_removed", "signing-key group " + group.groupId + " is removed");
+            throw ProblemException.of(409, "group_removed", "signing-key group " + group.groupId + " is removed");
         }
     }
 

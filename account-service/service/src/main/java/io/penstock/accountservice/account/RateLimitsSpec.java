@@ -1,7 +1,7 @@
 package io.penstock.accountservice.account;
 
-import io.penstock.accountservice.problem.ProblemException;
 import io.penstock.claims.RateLimits;
+import io.penstock.support.problem.ProblemException;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;

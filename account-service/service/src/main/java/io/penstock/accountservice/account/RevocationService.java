@@ -1,7 +1,6 @@
 package io.penstock.accountservice.account;
 
 import io.penstock.accountservice.audit.AuditLog;
-import io.penstock.accountservice.problem.ProblemException;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.Issuances;
@@ -10,6 +9,8 @@ import io.penstock.accountservice.store.Revocations;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
 import io.penstock.statement.Statement;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
@@ -84,7 +85,7 @@ public class RevocationService {
             AccountEntity account = AccountLocks.alive(accounts, accountId);
             RevocationEvent inForce = revocations.inForce(accountId).get(userPublicKey);
             if (inForce == null) {
-                throw ProblemException.notFound("no revocation of " + userPublicKey + " is in force");
+                throw ProblemException.of(ErrorCode.NOT_FOUND, "no revocation of " + userPublicKey + " is in force");
             }
             audit.append(statement, "revocation.lifted", accountId, Map.of("user_public_key", userPublicKey));
             return append(statement, account, userPublicKey, RevocationEvent.Kind.LIFTED, inForce.revokedAt, "lifted");

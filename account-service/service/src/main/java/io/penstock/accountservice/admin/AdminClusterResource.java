@@ -1,8 +1,8 @@
 package io.penstock.accountservice.admin;
 
 import io.penstock.accountservice.statement.CalledByOperator;
-import io.penstock.accountservice.statement.CurrentStatement;
 import io.penstock.accountservice.sync.Balancers;
+import io.penstock.support.web.CurrentStatement;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;

@@ -1,7 +1,7 @@
 package io.penstock.accountservice.admin;
 
 import io.penstock.accountservice.custody.KeyRef;
-import io.penstock.accountservice.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 
 /**
  * Where a slice of accounts or owners begins.

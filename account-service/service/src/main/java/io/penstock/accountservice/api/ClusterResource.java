@@ -1,7 +1,7 @@
 package io.penstock.accountservice.api;
 
-import io.penstock.accountservice.statement.CurrentStatement;
 import io.penstock.accountservice.sync.Balancers;
+import io.penstock.support.web.CurrentStatement;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;

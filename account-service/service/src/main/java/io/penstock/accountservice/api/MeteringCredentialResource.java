@@ -2,7 +2,7 @@ package io.penstock.accountservice.api;
 
 import io.penstock.accountservice.issue.MeteringCredentials;
 import io.penstock.accountservice.statement.CalledByBilling;
-import io.penstock.accountservice.statement.CurrentStatement;
+import io.penstock.support.web.CurrentStatement;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;

@@ -1,8 +1,8 @@
 package io.penstock.accountservice.api;
 
-import io.penstock.accountservice.problem.ProblemException;
 import io.penstock.accountservice.sync.NodeCapacity;
 import io.penstock.accountservice.sync.SystemConnections;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
@@ -27,7 +27,7 @@ public class NodeResource {
                 .flatMap(region -> region.capacities().stream())
                 .toList();
         if (nodes.isEmpty()) {
-            throw ProblemException.unavailable("broker_unavailable", "no node of the broker answers");
+            throw ProblemException.of(503, "broker_unavailable", "no node of the broker answers");
         }
         return new NodesView(nodes);
     }

@@ -5,7 +5,6 @@ import io.penstock.accountservice.account.GroupService;
 import io.penstock.accountservice.audit.AuditLog;
 import io.penstock.accountservice.config.ServiceConfig;
 import io.penstock.accountservice.custody.KeyRef;
-import io.penstock.accountservice.problem.ProblemException;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.GroupEntity;
@@ -19,13 +18,14 @@ import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.claims.NKeys;
 import io.penstock.statement.Statement;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Map;
 
 /** Issues user tokens. A seed made here goes into the one answer and is wiped. */
@@ -116,16 +116,14 @@ public class IssueService {
             return;
         }
         if (!earlier.accountId.equals(accountId)) {
-            throw ProblemException.conflict("issuance_id_taken", "the issuance id is taken");
+            throw ProblemException.of(409, "issuance_id_taken", "the issuance id is taken");
         }
-        Map<String, Object> known = new HashMap<>();
-        known.put("issuance_id", earlier.issuanceId);
-        known.put("user_public_key", earlier.userPublicKey);
-        known.put("jti", earlier.jti);
-        known.put("issued_at", Instant.ofEpochSecond(earlier.issuedAt));
-        known.put("expires_at", Instant.ofEpochSecond(earlier.expiresAt));
-        throw ProblemException.conflict(
-                "secret_already_delivered", "issuance " + issuanceId + " was delivered before", known);
+        throw ProblemException.of(ErrorCode.SECRET_ALREADY_DELIVERED, "issuance " + issuanceId + " was delivered before")
+                .param("issuance_id", earlier.issuanceId)
+                .param("user_public_key", earlier.userPublicKey)
+                .param("jti", earlier.jti)
+                .param("issued_at", Instant.ofEpochSecond(earlier.issuedAt))
+                .param("expires_at", Instant.ofEpochSecond(earlier.expiresAt));
     }
 
     private void record(

@@ -1,6 +1,5 @@
 package io.penstock.accountservice.issue;
 
-import io.penstock.accountservice.problem.ProblemException;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.GroupEntity;
 import io.penstock.accountservice.store.Groups;
@@ -10,6 +9,8 @@ import io.penstock.accountservice.store.KeyState;
 import io.penstock.accountservice.store.KeyVersionEntity;
 import io.penstock.accountservice.store.RevocationEvent;
 import io.penstock.accountservice.store.Revocations;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.transaction.Transactional;
 import java.nio.charset.StandardCharsets;
@@ -72,7 +73,7 @@ public class Ledger {
     @Transactional
     public Page list(String accountId, String userId, String cursor) {
         if (accounts.findById(accountId) == null) {
-            throw ProblemException.notFound("there is no account " + accountId);
+            throw ProblemException.of(ErrorCode.NOT_FOUND, "there is no account " + accountId);
         }
         Instant before = null;
         String beforeId = null;
@@ -103,7 +104,7 @@ public class Ledger {
     public Entry get(String issuanceId) {
         IssuanceEntity issuance = issuances.findById(issuanceId);
         if (issuance == null) {
-            throw ProblemException.notFound("there is no issuance " + issuanceId);
+            throw ProblemException.of(ErrorCode.NOT_FOUND, "there is no issuance " + issuanceId);
         }
         return entry(issuance, revocations.inForce(issuance.accountId), liveKeys(issuance.accountId));
     }

@@ -2,7 +2,6 @@ package io.penstock.accountservice.issue;
 
 import io.penstock.accountservice.custody.KeyRef;
 import io.penstock.accountservice.custody.KeyVault;
-import io.penstock.accountservice.problem.ProblemException;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.GroupEntity;
 import io.penstock.accountservice.store.Groups;
@@ -10,6 +9,7 @@ import io.penstock.accountservice.store.KeyVersionEntity;
 import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.UserClaims;
 import io.penstock.claims.UserLimits;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 
@@ -43,8 +43,8 @@ class UserSigner {
             throw new IllegalArgumentException("the group is not the account's");
         }
         KeyVersionEntity key = groups.activeVersion(group)
-                .orElseThrow(() -> ProblemException.conflict(
-                        "group_removed", "signing-key group " + group.groupId + " has no active key"));
+                .orElseThrow(() -> ProblemException.of(
+                        409, "group_removed", "signing-key group " + group.groupId + " has no active key"));
         UserClaims claims = UserClaims.of(userPublicKey, name, account.publicKey, UserLimits.SCOPED, tags);
         KeyRef ref = new KeyRef(account.accountId, group.groupId, key.version);
         String jwt = JwtEncoder.encode(

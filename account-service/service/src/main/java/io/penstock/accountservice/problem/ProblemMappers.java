@@ -2,6 +2,7 @@ package io.penstock.accountservice.problem;
 
 import com.fasterxml.jackson.core.JacksonException;
 import io.penstock.accountservice.custody.VaultAwayException;
+import io.penstock.support.problem.ProblemException;
 import jakarta.ws.rs.WebApplicationException;
 import jakarta.ws.rs.core.Response;
 import java.util.LinkedHashMap;
@@ -17,8 +18,8 @@ class ProblemMappers {
 
     @ServerExceptionMapper
     Response problem(ProblemException e) {
-        Response.ResponseBuilder response = response(e.status(), e.code(), e.getMessage(), e.extra());
-        Object retryAfter = e.extra().get("retry_after");
+        Response.ResponseBuilder response = response(e.code().status(), e.code().code(), e.getMessage(), e.params());
+        Object retryAfter = e.params().get("retry_after");
         return (retryAfter == null ? response : response.header("Retry-After", retryAfter)).build();
     }
 

@@ -1,6 +1,6 @@
 package io.penstock.accountservice.replica;
 
-import io.penstock.accountservice.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.ws.rs.Priorities;
 import org.eclipse.microprofile.health.Readiness;
@@ -18,7 +18,7 @@ class KeyGate {
     @ServerRequestFilter(priority = Priorities.USER + 1)
     void check() {
         watch.problem().ifPresent(cause -> {
-            throw ProblemException.unavailable("keys_unavailable", cause);
+            throw ProblemException.of(503, "keys_unavailable", cause);
         });
     }
 }

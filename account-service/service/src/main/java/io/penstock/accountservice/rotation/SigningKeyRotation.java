@@ -5,13 +5,13 @@ import io.penstock.accountservice.operator.OperatorBootstrap;
 import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.operator.OwnAccounts;
 import io.penstock.accountservice.operator.SystemAccount;
-import io.penstock.accountservice.problem.ProblemException;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.OperatorEntity;
 import io.penstock.accountservice.store.StoredTokens;
 import io.penstock.accountservice.sync.Pushes;
 import io.penstock.claims.AccountClaims;
 import io.penstock.statement.Statement;
+import io.penstock.support.problem.ProblemException;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
@@ -103,8 +103,8 @@ public class SigningKeyRotation {
             return false;
         }
         if (previousKey() != null) {
-            throw ProblemException.conflict(
-                    "rotation_unfinished", "the key " + previousKey() + " must be retired first");
+            throw ProblemException.of(
+                    409, "rotation_unfinished", "the key " + previousKey() + " must be retired first");
         }
         return true;
     }
@@ -141,8 +141,8 @@ public class SigningKeyRotation {
             }
             long left = accountsLeft();
             if (left > 0 && !force) {
-                throw ProblemException.conflict(
-                        "accounts_left", "the nodes have not confirmed " + left + " accounts under the active key");
+                throw ProblemException.of(
+                        409, "accounts_left", "the nodes have not confirmed " + left + " accounts under the active key");
             }
             operatorKeys.replace(operator.previousSigningKey);
             String standby = previousKey();
@@ -172,7 +172,7 @@ public class SigningKeyRotation {
 
     private static void refuse(List<String> errors, String what) {
         if (!errors.isEmpty()) {
-            throw ProblemException.conflict("nodes_behind", what + " (" + String.join("; ", errors) + ")");
+            throw ProblemException.of(409, "nodes_behind", what + " (" + String.join("; ", errors) + ")");
         }
     }
 }

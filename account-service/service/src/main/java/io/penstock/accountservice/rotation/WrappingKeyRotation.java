@@ -6,10 +6,10 @@ import io.penstock.accountservice.custody.DataKeys;
 import io.penstock.accountservice.custody.VaultAwayException;
 import io.penstock.accountservice.custody.VaultException;
 import io.penstock.accountservice.operator.SystemAccount;
-import io.penstock.accountservice.problem.ProblemException;
 import io.penstock.accountservice.replica.Replicas;
 import io.penstock.accountservice.store.Locks;
 import io.penstock.statement.Statement;
+import io.penstock.support.problem.ProblemException;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
@@ -91,8 +91,8 @@ public class WrappingKeyRotation {
         String preferred = dataKeys.wrappingKeyIds().getFirst();
         for (Replicas.Replica replica : replicas.alive()) {
             if (!replica.wrappingKeys().getFirst().equals(preferred)) {
-                throw ProblemException.conflict(
-                        "replicas_differ",
+                throw ProblemException.of(
+                        409, "replicas_differ",
                         "the replica %s prefers the wrapping key %s, and this one %s: give all the same keys"
                                 .formatted(
                                         replica.host(), replica.wrappingKeys().getFirst(), preferred));

@@ -1,24 +1,21 @@
 package io.penstock.accountservice.statement;
 
 import io.penstock.accountservice.config.ServiceConfig;
-import io.penstock.accountservice.problem.ProblemException;
 import io.penstock.statement.SharedUsedStatements;
-import io.penstock.statement.StatementRejectedException;
 import io.penstock.statement.StatementSecret;
-import io.penstock.statement.StatementSigner;
 import io.penstock.statement.StatementVerifier;
 import io.penstock.statement.UsedStatements;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.CurrentStatement;
 import io.quarkus.runtime.Startup;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.ws.rs.container.ContainerRequestContext;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import javax.sql.DataSource;
-import org.jboss.logging.Logger;
 import org.jboss.resteasy.reactive.server.ServerRequestFilter;
 import org.jboss.resteasy.reactive.server.SimpleResourceInfo;
 
@@ -26,7 +23,6 @@ import org.jboss.resteasy.reactive.server.SimpleResourceInfo;
 @Startup
 @ApplicationScoped
 class StatementFilter {
-    private static final Logger LOG = Logger.getLogger(StatementFilter.class);
     private static final String BILLING_SECRET = "penstock.statement.billing-secret";
     private static final String OPERATOR_SECRET = "penstock.statement.operator-secret";
 
@@ -61,11 +57,11 @@ class StatementFilter {
     StatementVerifier verifierOf(Class<?> resource) {
         if (resource.isAnnotationPresent(CalledByBilling.class)) {
             return billing.orElseThrow(
-                    () -> ProblemException.unavailable("billing_not_configured", BILLING_SECRET + " is not set"));
+                    () -> ProblemException.of(503, "billing_not_configured", BILLING_SECRET + " is not set"));
         }
         if (resource.isAnnotationPresent(CalledByOperator.class)) {
             return operator.orElseThrow(
-                    () -> ProblemException.unauthorized("operator_not_configured", OPERATOR_SECRET + " is not set"));
+                    () -> ProblemException.of(401, "operator_not_configured", OPERATOR_SECRET + " is not set"));
         }
         return controlPlane;
     }
@@ -75,20 +71,6 @@ class StatementFilter {
         if (resource.getResourceClass().isAnnotationPresent(CalledByAnyone.class)) {
             return;
         }
-        StatementVerifier verifier = verifierOf(resource.getResourceClass());
-        byte[] body = context.hasEntity() ? context.getEntityStream().readAllBytes() : new byte[0];
-        context.setEntityStream(new ByteArrayInputStream(body));
-        String token = context.getHeaderString(StatementSigner.HEADER);
-        StatementVerifier.Request request = new StatementVerifier.Request(
-                context.getMethod(),
-                context.getUriInfo().getRequestUri().getRawPath(),
-                context.getUriInfo().getRequestUri().getRawQuery(),
-                body);
-        try {
-            current.set(verifier.verify(token, request, clock.instant()));
-        } catch (StatementRejectedException e) {
-            LOG.warnf("refused %s %s: %s", request.method(), request.path(), e.getMessage());
-            throw ProblemException.unauthorized(e.code(), e.getMessage());
-        }
+        current.verify(context, verifierOf(resource.getResourceClass()), clock);
     }
 }

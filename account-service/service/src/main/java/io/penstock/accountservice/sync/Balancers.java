@@ -6,8 +6,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.accountservice.audit.AuditLog;
 import io.penstock.accountservice.operator.SystemAccount;
-import io.penstock.accountservice.problem.ProblemException;
 import io.penstock.statement.Statement;
+import io.penstock.support.problem.ProblemException;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.io.IOException;
@@ -113,6 +113,6 @@ public class Balancers {
     }
 
     private static ProblemException unavailable(String detail) {
-        return ProblemException.unavailable("broker_unavailable", detail);
+        return ProblemException.of(503, "broker_unavailable", detail);
     }
 }

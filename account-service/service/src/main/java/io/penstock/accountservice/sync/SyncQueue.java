@@ -1,6 +1,7 @@
 package io.penstock.accountservice.sync;
 
 import io.penstock.accountservice.config.ServiceConfig;
+import io.penstock.support.job.Backoff;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
@@ -23,7 +24,7 @@ import org.jboss.logging.Logger;
 public class SyncQueue {
     private static final Logger LOG = Logger.getLogger(SyncQueue.class);
     private static final int PARALLEL = 4;
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(30);
 
     /** The line of one account. Guarded by the queue's monitor. */
     private static final class Line {
@@ -113,10 +114,7 @@ public class SyncQueue {
         if (line.retryPlanned || retries.isShutdown()) {
             return;
         }
-        Duration pause = config.sync().retryPause().multipliedBy(1L << Math.min(line.failures - 1, 10));
-        if (pause.compareTo(LONGEST_PAUSE) > 0) {
-            pause = LONGEST_PAUSE;
-        }
+        Duration pause = new Backoff(config.sync().retryPause(), MAX_PAUSE).pause(line.failures - 1);
         if (line.failures == 1 || line.failures % 10 == 0) {
             LOG.warnf("account %s: push failed (%d times): %s", accountId, line.failures, failure.getMessage());
         }

@@ -14,6 +14,7 @@ import io.nats.client.Subscription;
 import io.penstock.accountservice.config.ServiceConfig;
 import io.penstock.accountservice.operator.SystemUser;
 import io.penstock.claims.ClaimsDigest;
+import io.penstock.support.nats.QuietErrors;
 import io.penstock.support.tls.OutgoingTls;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
