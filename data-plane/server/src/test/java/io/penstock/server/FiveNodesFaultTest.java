@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Five node processes, of which two stand still while a third loses its disk's power, and then the other two. */
@@ -53,6 +54,7 @@ class FiveNodesFaultTest {
 
     @Test
     @Timeout(value = 15, unit = TimeUnit.MINUTES)
+    @EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "mounting a disk needs root")
     void whatOneReplicaAloneHasOfTheMajorityOutlivesItsPowerLoss() throws Exception {
         assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
         nodes = new TestingNodes(directory, 5, null, null);

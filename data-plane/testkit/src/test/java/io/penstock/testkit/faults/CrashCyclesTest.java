@@ -10,6 +10,7 @@ import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pulls the plug again and again under load. */
@@ -46,6 +47,7 @@ class CrashCyclesTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "mounting a disk needs root")
     void powerCutRepeatedlyUnderLoadLosesNothingAcknowledged(@TempDir Path folder) throws Exception {
         CrashWorkload load = new CrashWorkload();
         try (PowerLossDisk disk = new PowerLossDisk(folder)) {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A full disk refuses, loses nothing that was acknowledged, and is got over when there is room again. */
@@ -32,6 +33,7 @@ class DiskFullTest {
     private static final int MESSAGE_BYTES = 64 * 1024;
 
     @Test
+    @EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "mounting a disk needs root")
     void aFullDiskRefusesAndLosesNothingAcknowledged(@TempDir Path folder) throws Exception {
         Path disk = Files.createDirectories(folder.resolve("disk"));
         run("mount", "-t", "tmpfs", "-o", "size=" + DISK_MIB + "m", "tmpfs", disk.toString());

@@ -13,6 +13,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Journal and store alone, without a network, in a process that is killed or loses its disk's power under load. */
@@ -50,6 +51,7 @@ class StorageCrashTest {
     }
 
     @Test
+    @EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "mounting a disk needs root")
     void losingPowerAgainAndAgainLosesNothingAcknowledged(@TempDir Path folder) throws Exception {
         try (PowerLossDisk disk = new PowerLossDisk(folder)) {
             Path store = disk.folder().resolve("store");
