@@ -61,7 +61,7 @@ has_java() {
 
 has_maven() { [ -x "$CACHE/apache-maven-$MAVEN_VERSION/bin/mvn" ] || on_path mvn; }
 has_python() { python3 -c 'import ensurepip, venv' 2>/dev/null; }
-has_pg_dump() { version_at_least 18 pg_dump --version; }
+has_pg_dump() { PATH=$TOOLS/conda-postgresql/bin:$PATH version_at_least 18 pg_dump --version; }
 has_terraform() { CHECKPOINT_DISABLE=1 version_at_least 1.14 terraform version; }
 
 # The console's build tools support neither Node.js 21 nor the first releases of 22.
@@ -181,7 +181,9 @@ LAUNCHER
 installation_way() {
   local conda packages
   conda=$(prerequisite "$1" conda) packages=$(system_packages "$1")
-  if [ -n "$packages" ] && is_root; then echo system
+  # A toolchain goes into the cache even for root, so that the machine's own version stays.
+  if [ -n "$(prerequisite "$1" apt_version)" ] && conda_client >/dev/null; then echo conda
+  elif [ -n "$packages" ] && is_root; then echo system
   elif [ -n "$conda" ] && conda_client >/dev/null; then echo conda
   elif [ "$1" = chromium ] && is_debian; then echo unpack
   elif [ -n "$packages" ]; then echo sudo
@@ -194,9 +196,11 @@ installation_way() {
 stop_unless_installable() {
   local tool packages='' manual='' remedy=''
   for tool in "$@"; do
+    [ "$(installation_way "$tool")" != micromamba ] || remedy='bash <(curl -fsSL https://micro.mamba.pm/install.sh) && '
+  done
+  for tool in "$@"; do
     case $(installation_way "$tool") in
-      sudo) packages+=" $(system_packages "$tool")" ;;
-      micromamba) remedy='bash <(curl -fsSL https://micro.mamba.pm/install.sh) && ' ;;
+      sudo) [[ -n $remedy && -n $(prerequisite "$tool" conda) ]] || packages+=" $(system_packages "$tool")" ;;
       manual) manual+=", $(prerequisite "$tool" title)" ;;
     esac
   done
@@ -225,7 +229,7 @@ require() {
       unpack) step "Unpacking Debian's Chromium into $TOOLS/chromium" unpack_chromium ;;
       conda)
         read -ra specification <<<"$(prerequisite "$tool" conda)"
-        conda_tool "${specification[@]}"
+        conda_install "$(conda_home "${specification[0]}")" "${specification[@]}"
         ;;
     esac
   done
@@ -248,6 +252,8 @@ suite_tools() {
     lint | console | provider | quick | services) ;;
     acceptance | terraform) echo terraform ;;
     wire | faults | chaos) fault_tools ;;
+    upgrade) echo git && fault_tools ;;
+    recovery) echo chromium python pg_dump ;;
     *) echo chromium python git ;;
   esac
 }

@@ -33,7 +33,7 @@ final class DownCommand implements Callable<Integer> {
         }
         Stack stack = new Stack(Programs.launchedFrom(), folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));
         int stopped = 0;
-        for (Service service : stack.services().reversed()) {
+        for (Service service : state.servicesOf(stack).reversed()) {
             Started started = state.services().get(service.name());
             ProcessHandle process = started == null ? null : started.alive();
             if (process != null) {

@@ -17,6 +17,7 @@ import picocli.CommandLine.Command;
             RegionCommand.class,
             TokenCommand.class,
             ClockCommand.class,
+            DemoTrafficCommand.class,
             MailSinkCommand.class
         })
 public final class Main {

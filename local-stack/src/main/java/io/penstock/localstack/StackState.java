@@ -6,13 +6,18 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import io.penstock.localstack.home.Ports;
 import io.penstock.localstack.home.StackException;
 import io.penstock.localstack.home.StackHome;
+import io.penstock.localstack.service.Demo;
+import io.penstock.localstack.service.Service;
+import io.penstock.localstack.service.Stack;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * What was started last: kept in a file so that {@code status} and {@code down} find it.
@@ -68,6 +73,16 @@ public record StackState(Ports ports, Map<String, Started> services) {
                             + ". Stop the processes it names by hand and remove it.",
                     e);
         }
+    }
+
+    boolean runs(Service service) {
+        Started started = services.get(service.name());
+        return started != null && started.alive() != null;
+    }
+
+    /** The stack's services, followed by the demo while it runs. */
+    List<Service> servicesOf(Stack stack) {
+        return Stream.concat(stack.services().stream(), Stream.of(new Demo(stack)).filter(this::runs)).toList();
     }
 
     StackState with(String service, Started started) {

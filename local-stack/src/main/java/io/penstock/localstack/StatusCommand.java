@@ -79,7 +79,7 @@ final class StatusCommand implements Callable<Integer> {
         StackState state = home.startedState();
         Stack stack = home.stack(state);
         List<ServiceView> services = new ArrayList<>();
-        for (Service service : stack.services()) {
+        for (Service service : state.servicesOf(stack)) {
             services.add(view(service, state.services().get(service.name()), stack.home()));
         }
         View view = new View(

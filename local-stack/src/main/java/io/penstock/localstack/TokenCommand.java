@@ -1,9 +1,10 @@
 package io.penstock.localstack;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.penstock.localstack.access.FirstToken;
 import io.penstock.localstack.access.LocalAccess;
+import io.penstock.localstack.access.Tenant;
 import io.penstock.localstack.home.StackException;
+import io.penstock.localstack.home.StackHome;
 import io.penstock.localstack.service.Stack;
 import java.io.IOException;
 import java.net.URI;
@@ -12,7 +13,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -41,8 +41,8 @@ final class TokenCommand implements Callable<Integer> {
         LocalAccess access = Files.exists(file) ? JSON.readValue(file.toFile(), LocalAccess.class) : null;
         if (access == null || !access.endpoint().equals(stack.consoleUrl()) || !works(access)) {
             try {
-                access = new FirstToken(URI.create(stack.consoleUrl()), URI.create(stack.mailUrl()))
-                        .make(stack.secrets().staffLogin());
+                access = Tenant.signUp(URI.create(stack.consoleUrl()), URI.create(stack.mailUrl()), "terraform", "Terraform")
+                        .createToken(stack.secrets().staffLogin());
             } catch (StackException e) {
                 throw new StackException(
                         "%s; %s or %s may tell why"
@@ -52,7 +52,7 @@ final class TokenCommand implements Callable<Integer> {
                                         stack.home().command("logs control-plane")),
                         e);
             }
-            keep(file, access);
+            StackHome.writePrivate(file, JSON.writeValueAsString(access));
         }
         print(access);
         return 0;
@@ -68,12 +68,6 @@ final class TokenCommand implements Callable<Integer> {
                 access.endpoint(), access.token(), access.organization());
         System.err.printf(
                 "To see the same in the console sign in as %s, password %s%n", access.email(), access.password());
-    }
-
-    private static void keep(Path file, LocalAccess access) throws IOException {
-        Files.deleteIfExists(file);
-        Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        JSON.writeValue(file.toFile(), access);
     }
 
     /** Only a refusal says that the token is no good; a stack that does not answer is an error. */

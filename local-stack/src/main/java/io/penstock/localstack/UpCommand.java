@@ -1,15 +1,16 @@
 package io.penstock.localstack;
 
-import io.penstock.localstack.StackState.Started;
 import io.penstock.localstack.access.StaffLogin;
 import io.penstock.localstack.home.Ports;
 import io.penstock.localstack.home.Programs;
 import io.penstock.localstack.home.Secrets;
 import io.penstock.localstack.home.StackException;
 import io.penstock.localstack.home.StackHome;
+import io.penstock.localstack.service.Demo;
 import io.penstock.localstack.service.Stack;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -53,8 +54,14 @@ final class UpCommand implements Callable<Integer> {
             description = "Starts this service and those that it needs, and no others.")
     private String only;
 
+    @Option(names = "--demo", description = "Adds a tenant with streams and traffic, and prints its login and credentials file.")
+    private boolean withDemo;
+
     @Override
     public Integer call() {
+        if (withDemo && only != null) {
+            throw new StackException("--demo needs the whole stack: leave out --only");
+        }
         if (nodes != null && nodes != 1 && nodes != Ports.DEFAULT_NODES) {
             throw new StackException("--nodes must be 1 or 3, not " + nodes);
         }
@@ -80,21 +87,34 @@ final class UpCommand implements Callable<Integer> {
         Preflight.check(root, folder, state);
         Stack stack = new Stack(root, folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));
         AdminSettings.write(stack);
+        Starter starter = new Starter(stack, state, System.out);
         if (only != null) {
-            new Starter(stack, state, System.out).startTogether(stack.withNeeds(stack.service(only)));
+            starter.startTogether(stack.withNeeds(stack.service(only)));
             return 0;
         }
-        long running = state.services().values().stream()
-                .map(Started::alive)
-                .filter(process -> process != null)
-                .count();
-        if (running == stack.services().size()) {
+        if (stack.services().stream().allMatch(state::runs)) {
             System.out.println("Everything runs already.");
         } else {
-            new Starter(stack, state, System.out).start();
+            starter.start();
         }
         printWelcome(stack);
+        if (withDemo) {
+            startDemo(stack, starter);
+        }
         return 0;
+    }
+
+    private static void startDemo(Stack stack, Starter starter) {
+        Demo demo = new Demo(stack);
+        System.out.println();
+        starter.startTogether(List.of(demo));
+        Demo.Login login = demo.login();
+        System.out.printf("""
+
+                  Demo login   %s  password %s      sign in at %s
+                  Credentials  %s
+                  Try          nats --server %s --creds '%4$s' sub 'orders.>'
+                """, login.email(), login.password(), stack.consoleUrl(), demo.credentials(), stack.clientUrl());
     }
 
     private static String regionLines(Stack stack) {

@@ -3,6 +3,7 @@ package io.penstock.localstack.home;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /**
  * Where a stack keeps its things.
@@ -70,6 +71,13 @@ public record StackHome(Path root) {
 
     public Path cache() {
         return create(root.resolve("cache"));
+    }
+
+    /** Replaces a file with one that only its owner can read. */
+    public static void writePrivate(Path file, String text) throws IOException {
+        Files.deleteIfExists(file);
+        Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        Files.writeString(file, text);
     }
 
     /** Makes the folder and those above it. */

@@ -7,9 +7,11 @@ import io.penstock.localstack.process.Detached;
 import io.penstock.localstack.process.Java;
 import io.penstock.localstack.process.ProcessSpec;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -46,7 +48,7 @@ final class KeycloakInstallation {
             if (programs.packaged()) {
                 link(folder);
             } else {
-                build(folder);
+                Folders.copy(sharedBuild(), folder);
             }
             Files.createFile(folder.resolve(".optimised"));
         } catch (IOException e) {
@@ -61,6 +63,21 @@ final class KeycloakInstallation {
         Folders.copy(built.resolve("conf"), folder.resolve("conf"));
         Files.createDirectory(folder.resolve("providers"));
         Files.createSymbolicLink(folder.resolve("lib"), built.resolve("lib"));
+    }
+
+    /** Builds Keycloak once for all homes of a checkout. A file lock makes stacks that start together wait for it. */
+    private Path sharedBuild() throws IOException {
+        String name = distribution().getFileName() + "-" + Integer.toHexString(buildOptions().hashCode());
+        Path built = programs.keycloak().resolveSibling(name);
+        try (FileChannel lock = FileChannel.open(built.resolveSibling(name + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            lock.lock();
+            if (!Files.exists(built.resolve(".built"))) {
+                Folders.remove(built);
+                build(built);
+                Files.createFile(built.resolve(".built"));
+            }
+        }
+        return built;
     }
 
     private void build(Path folder) throws IOException {

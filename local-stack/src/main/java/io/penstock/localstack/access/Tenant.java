@@ -5,6 +5,7 @@ import io.penstock.localstack.home.StackException;
 import java.net.URI;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -14,8 +15,8 @@ import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Signs a person up the way everybody does, and makes a token for a service account of the new organisation. */
-public final class FirstToken {
+/** A new organisation, signed up through the public API, with the session of its owner. */
+public final class Tenant {
     private static final Pattern CODE = Pattern.compile("\\b(\\d{3}) ?(\\d{3})\\b");
     private static final long PATIENCE_NANOS = 60_000_000_000L;
     private static final long POLL_NANOS = 200_000_000L;
@@ -23,46 +24,63 @@ public final class FirstToken {
     private final Browser browser = new Browser();
     private final URI origin;
     private final URI mail;
+    private final String email;
+    private final String password;
+    private JsonNode me;
 
-    /**
-     * @param origin of console and API
-     * @param mail of the mail sink
-     */
-    public FirstToken(URI origin, URI mail) {
-        this.origin = origin;
-        this.mail = mail;
-    }
-
-    /** Makes everything anew; nothing of an earlier call is used. The staff login lifts the organisation's limits. */
-    public LocalAccess make(String staffPassword) {
+    private Tenant(URI origin, URI mail, String mailbox) {
         SecureRandom random = new SecureRandom();
         byte[] bytes = new byte[18];
         random.nextBytes(bytes);
-        String password = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
-        String email = "terraform-" + Integer.toHexString(random.nextInt()) + "@example.com";
-        signUp(email, password);
-        JsonNode me = await("the set-up of the organisation", this::ready);
+        this.origin = origin;
+        this.mail = mail;
+        this.password = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+        this.email = mailbox + "-" + Integer.toHexString(random.nextInt()) + "@example.com";
+    }
+
+    /**
+     * Signs up and waits until the first account is ready.
+     *
+     * @param origin the address of console and API
+     * @param mail the address of the mail sink
+     * @param mailbox the start of the owner's e-mail address
+     */
+    public static Tenant signUp(URI origin, URI mail, String mailbox, String organizationName) {
+        Tenant tenant = new Tenant(origin, mail, mailbox);
+        tenant.register(organizationName);
+        tenant.me = await("the set-up of the organisation", tenant::ready);
+        return tenant;
+    }
+
+    public String email() {
+        return email;
+    }
+
+    public String password() {
+        return password;
+    }
+
+    public String account() {
+        return me.at("/onboarding/bootstrap/account_id").asText();
+    }
+
+    /** Makes a token for a new service account. The staff login lifts the organisation's limits. */
+    public LocalAccess createToken(String staffPassword) {
         String organization = me.at("/organizations/0/id").asText();
-        Map<String, String> headers = sessionHeaders(me);
         assignUnlimitedPlan(organization, staffPassword);
-        URI org = origin.resolve("/v1/orgs/" + organization + "/");
-        String account = post(org.resolve("service-accounts"), Map.of("name", "terraform"), headers)
-                .get("id")
-                .asText();
-        post(org.resolve("role-assignments"), Map.of("principal_id", account, "role", "owner"), headers);
-        JsonNode made = post(
-                origin.resolve("/v1/service-accounts/" + account + "/tokens"),
-                Map.of("name", "local", "scopes", List.of("*")),
-                headers);
+        String org = "/v1/orgs/" + organization;
+        String account = post(org + "/service-accounts", Map.of("name", "terraform")).get("id").asText();
+        post(org + "/role-assignments", Map.of("principal_id", account, "role", "owner"));
+        JsonNode made = post("/v1/service-accounts/" + account + "/tokens", Map.of("name", "local", "scopes", List.of("*")));
         return new LocalAccess(origin.toString(), made.get("secret").asText(), organization, email, password);
     }
 
-    private void signUp(String email, String password) {
+    private void register(String organizationName) {
         JsonNode signup = browser.post(
                 origin.resolve("/v1/signup"),
-                Map.of("email", email, "organization_name", "Terraform"),
+                Map.of("email", email, "organization_name", organizationName),
                 Map.of("Origin", origin.toString()));
-        String code = await("a mail to " + email, () -> code(email));
+        String code = await("a mail to " + email, this::code);
         JsonNode verified = browser.post(
                 origin.resolve("/v1/signup/" + signup.get("signup_id").asText() + "/verify"),
                 Map.of("code", code, "password", password),
@@ -88,7 +106,7 @@ public final class FirstToken {
         return Map.of("X-CSRF-Token", me.get("csrf_token").asText(), "Origin", origin.toString());
     }
 
-    private String code(String email) {
+    private String code() {
         for (JsonNode message : browser.open(mail.resolve("/api/messages")).json()) {
             if (message.get("to").toString().toLowerCase(Locale.ROOT).contains(email)) {
                 Matcher code = CODE.matcher(message.get("text").asText());
@@ -107,10 +125,10 @@ public final class FirstToken {
         return state.at("/onboarding/bootstrap/state").asText().equals("ready") ? state : null;
     }
 
-    private JsonNode post(URI address, Map<String, ?> body, Map<String, String> headers) {
-        Map<String, String> all = new java.util.HashMap<>(headers);
+    public JsonNode post(String path, Map<String, ?> body) {
+        Map<String, String> all = new HashMap<>(sessionHeaders(me));
         all.put("Idempotency-Key", UUID.randomUUID().toString());
-        return browser.post(address, body, all);
+        return browser.post(origin.resolve(path), body, all);
     }
 
     private static <T> T await(String what, Supplier<T> look) {

@@ -1,0 +1,92 @@
+package io.penstock.localstack.service;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.localstack.access.Tenant;
+import io.penstock.localstack.home.StackException;
+import io.penstock.localstack.home.StackHome;
+import io.penstock.localstack.process.Java;
+import io.penstock.localstack.process.ProcessSpec;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** The demo tenant and the process that makes its traffic. Only {@code up --demo} starts it. */
+public final class Demo implements Service {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    private final Stack stack;
+
+    /** The tenant's owner, and the id of its account. */
+    public record Login(String email, String password, String account) {}
+
+    public Demo(Stack stack) {
+        this.stack = stack;
+    }
+
+    @Override
+    public String name() {
+        return "demo";
+    }
+
+    @Override
+    public void prepare() {
+        try {
+            Files.deleteIfExists(readyFile());
+            if (!Files.exists(loginFile()) || !Files.exists(credentials())) {
+                signUp();
+            }
+        } catch (IOException e) {
+            throw new StackException("the demo's files cannot be written: " + e.getMessage(), e);
+        }
+    }
+
+    private void signUp() throws IOException {
+        Tenant tenant = Tenant.signUp(URI.create(stack.consoleUrl()), URI.create(stack.mailUrl()), "demo", "Demo Shop");
+        JsonNode issued = tenant.post("/v1/accounts/" + tenant.account() + "/credentials", Map.of("name", "shop"));
+        StackHome.writePrivate(credentials(), issued.get("creds").asText());
+        StackHome.writePrivate(loginFile(), JSON.writeValueAsString(new Login(tenant.email(), tenant.password(), tenant.account())));
+    }
+
+    @Override
+    public ProcessSpec process() {
+        return new ProcessSpec(
+                List.of(Java.executable(), "-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+                        "-Dpenstock.root=" + stack.root(), "-jar", stack.programs().localStack().toString(),
+                        "demo-traffic", "--home", stack.home().root().toString()),
+                stack.home().data(name()),
+                Map.of());
+    }
+
+    @Override
+    public boolean ready() {
+        return Files.exists(readyFile());
+    }
+
+    public void markReady() throws IOException {
+        Files.writeString(readyFile(), "");
+    }
+
+    public Path credentials() {
+        return stack.home().root().resolve("demo.creds");
+    }
+
+    public Login login() {
+        try {
+            return JSON.readValue(loginFile().toFile(), Login.class);
+        } catch (IOException e) {
+            throw new StackException(loginFile() + " cannot be read: " + e.getMessage(), e);
+        }
+    }
+
+    private Path loginFile() {
+        return stack.home().root().resolve("demo.json");
+    }
+
+    private Path readyFile() {
+        return stack.home().data(name()).resolve("ready");
+    }
+}
