@@ -93,7 +93,7 @@ func mustHold(t *testing.T, client *api.Client, account string) {
 	}
 }
 
-// TFM-01: what can be changed is changed in place, with the data.
+// What can be changed is changed in place, with the data.
 func TestAccChangesKeepTheData(t *testing.T) {
 	f, client, account, with := begin(t, bucketAndStream(`history = 1`, `subjects = ["s.>"]`))
 	fill(t, client, account)
@@ -107,7 +107,7 @@ func TestAccChangesKeepTheData(t *testing.T) {
 	f.write(with(bucketAndStream("history = 5", "subjects = [\"s.>\", \"t.>\"]\n  max_age = \"72h\"")))
 }
 
-// TFM-01, where there are three nodes: replicas are a change in place too.
+// Where there are three nodes, replicas are a change in place too.
 func TestAccThreeNodesReplicasKeepTheData(t *testing.T) {
 	f, client, account, with := begin(t, bucketAndStream(`num_replicas = 1`, "num_replicas = 1\nsubjects = [\"s.>\"]"))
 	fill(t, client, account)
@@ -133,7 +133,7 @@ resource "penstock_consumer" "c" {
 }
 `
 
-// TFM-02: a push consumer without what only pull consumers have; wrong pairs are named when planning.
+// A push consumer without what only pull consumers have; wrong pairs are named when planning.
 func TestAccPushConsumers(t *testing.T) {
 	f, _, _, with := begin(t, strings.ReplaceAll(pushed, "MORE", ""))
 	f.mustHaveNoChanges()
@@ -162,7 +162,7 @@ resource "penstock_consumer" "c" {
 }
 `
 
-// TFM-03: what the nats CLI changes and deletes shows in the plan, and an apply puts it right.
+// What the nats CLI changes and deletes shows in the plan, and an apply puts it right.
 func TestAccDriftByTheCLI(t *testing.T) {
 	f, client, account, _ := begin(t, drifting)
 	c := cliOf(t, client, account)
@@ -193,7 +193,7 @@ resource "penstock_stream" "s" {
 }
 `
 
-// TFM-04: nothing is deleted that a state does not own, and a lost state is made again by importing.
+// Nothing is deleted that a state does not own, and a lost state is made again by importing.
 func TestAccNothingOfOthersIsDeleted(t *testing.T) {
 	f, client, account, _ := begin(t, "")
 	mine := strings.ReplaceAll(owned, "ACCOUNT", account)
