@@ -1,6 +1,5 @@
 package io.penstock.accountservice.audit;
 
-import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
@@ -16,18 +15,10 @@ class AuditEvent {
     Instant at;
     String actor;
     String action;
-
-    @Column(name = "request_id")
     String requestId;
-
-    @Column(name = "account_id")
     String accountId;
-
     String details;
-
-    @Column(name = "previous_hash")
     String previousHash;
-
     String hash;
 
     protected AuditEvent() {}

@@ -1,6 +1,5 @@
 package io.penstock.accountservice.store;
 
-import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EnumType;
 import jakarta.persistence.Enumerated;
@@ -18,12 +17,8 @@ public class GroupEntity {
     @GeneratedValue(strategy = GenerationType.IDENTITY)
     public Long id;
 
-    @Column(name = "account_id")
     public String accountId;
-
-    @Column(name = "group_id")
     public String groupId;
-
     public String role;
     public String description;
 
@@ -36,6 +31,5 @@ public class GroupEntity {
     /** Made by this service for its own use; not shown to tenants. */
     public boolean internal;
 
-    @Column(name = "created_at")
     public Instant createdAt;
 }

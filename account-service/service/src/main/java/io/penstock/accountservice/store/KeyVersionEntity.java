@@ -1,6 +1,5 @@
 package io.penstock.accountservice.store;
 
-import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EnumType;
 import jakarta.persistence.Enumerated;
@@ -18,21 +17,15 @@ public class KeyVersionEntity {
     @GeneratedValue(strategy = GenerationType.IDENTITY)
     public Long id;
 
-    @Column(name = "group_pk")
     public long groupPk;
-
     public int version;
-
-    @Column(name = "public_key")
     public String publicKey;
 
     @Enumerated(EnumType.STRING)
     public KeyState state;
 
     /** When a retiring key is removed. */
-    @Column(name = "retire_at")
     public Instant retireAt;
 
-    @Column(name = "created_at")
     public Instant createdAt;
 }

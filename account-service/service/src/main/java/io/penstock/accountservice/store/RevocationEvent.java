@@ -1,6 +1,5 @@
 package io.penstock.accountservice.store;
 
-import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EnumType;
 import jakarta.persistence.Enumerated;
@@ -28,23 +27,18 @@ public class RevocationEvent {
     @GeneratedValue(strategy = GenerationType.IDENTITY)
     public Long id;
 
-    @Column(name = "account_id")
     public String accountId;
 
     /** A user's public key, or `*`. */
-    @Column(name = "user_public_key")
     public String userPublicKey;
 
     @Enumerated(EnumType.STRING)
     public Kind kind;
 
     /** Unix seconds. */
-    @Column(name = "revoked_at")
     public long revokedAt;
 
     public String reason;
     public String actor;
-
-    @Column(name = "created_at")
     public Instant createdAt;
 }

@@ -11,10 +11,10 @@ import java.time.Instant;
 @Entity
 @Table(name = "edge_site")
 public class EdgeSiteEntity extends TenantEntity {
-    @Column(name = "account_id", updatable = false)
+    @Column(updatable = false)
     public String accountId;
 
-    @Column(name = "user_id", updatable = false)
+    @Column(updatable = false)
     public String userId;
 
     public String name;
@@ -27,15 +27,13 @@ public class EdgeSiteEntity extends TenantEntity {
     public String region;
 
     /** See {@link EdgeStream#write}. */
-    @Column(name = "edge_streams")
     public String edgeStreams;
 
     @Version
     public long version;
 
-    @Column(name = "created_at", updatable = false)
+    @Column(updatable = false)
     public Instant createdAt;
 
-    @Column(name = "updated_at")
     public Instant updatedAt;
 }

@@ -1,7 +1,6 @@
 package io.penstock.controlplane.monitoring.advisor;
 
 import io.penstock.controlplane.platform.tenancy.TenantEntity;
-import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Table;
 import java.time.Instant;
@@ -16,7 +15,6 @@ public class AdvisorStateEntity extends TenantEntity {
     public String settings;
 
     /** Null before the first check. A sample from before this time is ignored. */
-    @Column(name = "checked_at")
     public Instant checkedAt;
 
     /** Whether the last sample showed everything. */

@@ -1,7 +1,6 @@
 package io.penstock.controlplane.monitoring.alert;
 
 import io.penstock.controlplane.platform.tenancy.TenantEntity;
-import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EnumType;
 import jakarta.persistence.Enumerated;
@@ -38,13 +37,8 @@ public class AlertEntity extends TenantEntity {
         }
     }
 
-    @Column(name = "account_id")
     public String accountId;
-
-    @Column(name = "rule_id")
     public String ruleId;
-
-    @Column(name = "rule_name")
     public String ruleName;
 
     /** The code of a kind of finding or of a metric. */
@@ -62,11 +56,7 @@ public class AlertEntity extends TenantEntity {
     public String detail;
 
     public Instant since;
-
-    @Column(name = "fired_at")
     public Instant firedAt;
-
-    @Column(name = "resolved_at")
     public Instant resolvedAt;
 
     @Enumerated(EnumType.STRING)

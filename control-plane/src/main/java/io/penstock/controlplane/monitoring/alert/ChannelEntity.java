@@ -39,10 +39,8 @@ public class ChannelEntity extends TenantEntity {
     public byte[] secret;
 
     /** Of the code that was last mailed to the address. */
-    @Column(name = "code_mac")
     public byte[] codeMac;
 
-    @Column(name = "code_expires_at")
     public Instant codeExpiresAt;
 
     /** Whether the code was entered. A member's address needs none. */
@@ -51,10 +49,9 @@ public class ChannelEntity extends TenantEntity {
     @Version
     public long version;
 
-    @Column(name = "created_at", updatable = false)
+    @Column(updatable = false)
     public Instant createdAt;
 
-    @Column(name = "updated_at")
     public Instant updatedAt;
 
     Type type() {

@@ -1,7 +1,6 @@
 package io.penstock.controlplane.monitoring.alert;
 
 import io.penstock.controlplane.platform.tenancy.TenantEntity;
-import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EnumType;
 import jakarta.persistence.Enumerated;
@@ -21,14 +20,11 @@ public class DeliveryEntity extends TenantEntity {
         DROPPED
     }
 
-    @Column(name = "channel_id")
     public String channelId;
 
     /** Null for a test, like {@link #alertId}. */
-    @Column(name = "account_id")
     public String accountId;
 
-    @Column(name = "alert_id")
     public String alertId;
 
     /** JSON of {@link Notice}, which is also a webhook's body. */
@@ -40,18 +36,13 @@ public class DeliveryEntity extends TenantEntity {
     public int attempts;
 
     /** The time of the next attempt; during one, the end of its lease. */
-    @Column(name = "due_at")
     public Instant dueAt;
 
     /** The HTTP status of the last attempt. */
     public Integer status;
 
     public String error;
-
-    @Column(name = "created_at")
     public Instant createdAt;
-
-    @Column(name = "finished_at")
     public Instant finishedAt;
 
     void finish(State end, String why, Instant now) {

@@ -12,7 +12,7 @@ import java.util.List;
 @Entity
 @Table(name = "alert_rule")
 public class RuleEntity extends TenantEntity {
-    @Column(name = "account_id", updatable = false)
+    @Column(updatable = false)
     public String accountId;
 
     public String name;
@@ -21,15 +21,13 @@ public class RuleEntity extends TenantEntity {
     /** JSON of {@link Condition}. */
     public String condition;
 
-    @Column(name = "channel_ids")
     public List<String> channelIds;
 
     @Version
     public long version;
 
-    @Column(name = "created_at", updatable = false)
+    @Column(updatable = false)
     public Instant createdAt;
 
-    @Column(name = "updated_at")
     public Instant updatedAt;
 }

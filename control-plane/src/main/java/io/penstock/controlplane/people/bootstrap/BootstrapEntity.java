@@ -1,6 +1,5 @@
 package io.penstock.controlplane.people.bootstrap;
 
-import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
@@ -11,24 +10,13 @@ import java.time.Instant;
 @Table(name = "bootstrap")
 public class BootstrapEntity {
     @Id
-    @Column(name = "user_id")
     public String userId;
 
-    @Column(name = "org_id")
     public String orgId;
-
-    @Column(name = "project_id")
     public String projectId;
-
-    @Column(name = "account_id")
     public String accountId;
-
-    @Column(name = "group_id")
     public String groupId;
-
-    @Column(name = "org_name")
     public String orgName;
-
     public String state;
 
     /** JSON array of {@link BootstrapView.Step}. */
@@ -39,6 +27,5 @@ public class BootstrapEntity {
     /** How many organisations the person has started, this one included. */
     public int organizations;
 
-    @Column(name = "due_at")
     public Instant dueAt;
 }

@@ -10,6 +10,6 @@ public abstract class TenantEntity {
     @Id
     public String id;
 
-    @Column(name = "org_id", nullable = false, updatable = false)
+    @Column(nullable = false, updatable = false)
     public String orgId;
 }

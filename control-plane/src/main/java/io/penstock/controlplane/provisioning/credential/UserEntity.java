@@ -12,43 +12,35 @@ import java.time.Instant;
 @Entity
 @Table(name = "broker_user")
 public class UserEntity extends TenantEntity {
-    @Column(name = "account_id", updatable = false)
+    @Column(updatable = false)
     public String accountId;
 
-    @Column(name = "group_id")
     public String groupId;
-
     public String name;
-
     public String state;
-
     public boolean disabled;
 
     /** Whether an edge site logs in as this user. */
-    @Column(name = "edge_site", updatable = false)
+    @Column(updatable = false)
     public boolean edgeSite;
 
     /** Life of a JWT when an issue does not say; null for the default. */
-    @Column(name = "jwt_ttl")
     public String jwtTtl;
 
     /** Tags with line ends between. */
     public String tags = "";
 
     /** The user's own rates, for the next JWT. */
-    @Column(name = "rate_limits")
     public RateLimits rateLimits = RateLimits.NONE;
 
     /** A deleted user keeps its row, without a group, for the ledger. */
-    @Column(name = "deleted_at")
     public Instant deletedAt;
 
     @Version
     public long version;
 
-    @Column(name = "created_at", updatable = false)
+    @Column(updatable = false)
     public Instant createdAt;
 
-    @Column(name = "updated_at")
     public Instant updatedAt;
 }

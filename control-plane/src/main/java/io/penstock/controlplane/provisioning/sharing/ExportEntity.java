@@ -13,11 +13,10 @@ import java.util.Map;
 @Entity
 @Table(name = "account_export")
 public class ExportEntity extends TenantEntity {
-    @Column(name = "account_id", updatable = false)
+    @Column(updatable = false)
     public String accountId;
 
     public String name;
-
     public String subject;
 
     /** stream or service. */
@@ -25,26 +24,15 @@ public class ExportEntity extends TenantEntity {
     public String type;
 
     public String description;
-
-    @Column(name = "response_type")
     public String responseType;
-
-    @Column(name = "token_required")
     public boolean tokenRequired;
-
-    @Column(name = "account_token_position")
     public int accountTokenPosition;
 
     /** Percent, 0 for requests that ask by header; null without reports. */
-    @Column(name = "latency_sampling")
     public Integer latencySampling;
 
-    @Column(name = "latency_subject")
     public String latencySubject;
-
-    @Column(name = "allow_trace")
     public boolean allowTrace;
-
     public boolean advertise;
 
     /** The account's generation that has the last change. */
@@ -57,9 +45,8 @@ public class ExportEntity extends TenantEntity {
     @Version
     public long version;
 
-    @Column(name = "created_at", updatable = false)
+    @Column(updatable = false)
     public Instant createdAt;
 
-    @Column(name = "updated_at")
     public Instant updatedAt;
 }

@@ -11,7 +11,7 @@ import java.time.Instant;
 @Entity
 @Table(name = "account_import")
 public class ImportEntity extends TenantEntity {
-    @Column(name = "account_id", updatable = false)
+    @Column(updatable = false)
     public String accountId;
 
     public String name;
@@ -23,31 +23,24 @@ public class ImportEntity extends TenantEntity {
     public String subject;
 
     /** Null for the same subject. */
-    @Column(name = "local_subject")
     public String localSubject;
 
     /** Only within the organisation. */
-    @Column(name = "remote_account_id", updatable = false)
+    @Column(updatable = false)
     public String remoteAccountId;
 
-    @Column(name = "remote_public_key", updatable = false)
+    @Column(updatable = false)
     public String remotePublicKey;
 
-    @Column(name = "share_id")
     public String shareId;
 
     /** An activation the exporter gave out by hand. */
-    @Column(name = "own_token")
     public String ownToken;
 
-    @Column(name = "share_connection_info")
     public boolean shareConnectionInfo;
-
-    @Column(name = "allow_trace")
     public boolean allowTrace;
 
     /** End of the own activation. */
-    @Column(name = "expires_at")
     public Instant expiresAt;
 
     /** The account's generation that has the last change. */
@@ -56,10 +49,9 @@ public class ImportEntity extends TenantEntity {
     @Version
     public long version;
 
-    @Column(name = "created_at", updatable = false)
+    @Column(updatable = false)
     public Instant createdAt;
 
-    @Column(name = "updated_at")
     public Instant updatedAt;
 
     String local() {

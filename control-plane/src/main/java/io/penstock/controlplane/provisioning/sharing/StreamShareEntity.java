@@ -11,56 +11,52 @@ import java.time.Instant;
 @Entity
 @Table(name = "stream_share")
 public class StreamShareEntity extends TenantEntity {
-    @Column(name = "account_id", updatable = false)
+    @Column(updatable = false)
     public String accountId;
 
     @Column(updatable = false)
     public String stream;
 
-    @Column(name = "target_public_key", updatable = false)
+    @Column(updatable = false)
     public String targetPublicKey;
 
     /** Only within the organisation. */
-    @Column(name = "target_account_id", updatable = false)
+    @Column(updatable = false)
     public String targetAccountId;
 
     /** offered, accepted or declined. A revoked share has no row. */
     public String state;
 
-    @Column(name = "expires_at", updatable = false)
+    @Column(updatable = false)
     public Instant expiresAt;
 
-    @Column(name = "decided_at")
     public Instant decidedAt;
 
-    @Column(name = "exporter_public_key", updatable = false)
+    @Column(updatable = false)
     public String exporterPublicKey;
 
-    @Column(name = "exporter_name", updatable = false)
+    @Column(updatable = false)
     public String exporterName;
 
     /** The activation for the requests of the target's mirrors. */
-    @Column(name = "api_token", updatable = false)
+    @Column(updatable = false)
     public String apiToken;
 
     /** The activation for the messages that they get. */
-    @Column(name = "deliver_token", updatable = false)
+    @Column(updatable = false)
     public String deliverToken;
 
     /** Set while the share is accepted; not shown to the owner. */
-    @Column(name = "importer_org_id")
     public String importerOrgId;
 
-    @Column(name = "importer_account_id")
     public String importerAccountId;
 
     @Version
     public long version;
 
-    @Column(name = "created_at", updatable = false)
+    @Column(updatable = false)
     public Instant createdAt;
 
-    @Column(name = "updated_at")
     public Instant updatedAt;
 
     boolean isExpired(Instant now) {

@@ -3,7 +3,6 @@ package io.penstock.controlplane.recovery.snapshot;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EnumType;
 import jakarta.persistence.Enumerated;
@@ -32,18 +31,12 @@ class SnapshotEntity {
     @Id
     String id;
 
-    @Column(name = "org_id")
     String orgId;
-
-    @Column(name = "account_id")
     String accountId;
-
     String stream;
     String region;
     String description;
     boolean scheduled;
-
-    @Column(name = "with_consumers")
     boolean withConsumers;
 
     @Enumerated(EnumType.STRING)
@@ -53,36 +46,16 @@ class SnapshotEntity {
     String config;
     long messages;
     long consumers;
-
-    @Column(name = "stream_bytes")
     long streamBytes;
-
-    @Column(name = "stored_bytes")
     long storedBytes;
-
     String digest;
-
-    @Column(name = "data_key")
     String dataKey;
-
-    @Column(name = "restore_config")
     String restoreConfig;
-
-    @Column(name = "restored_bytes")
     long restoredBytes;
-
     int attempts;
-
-    @Column(name = "lease_holder")
     String leaseHolder;
-
-    @Column(name = "lease_until")
     Instant leaseUntil;
-
-    @Column(name = "created_at")
     Instant createdAt;
-
-    @Column(name = "taken_at")
     Instant takenAt;
 
     SnapshotStorage.Place place() {

@@ -1,7 +1,6 @@
 package io.penstock.controlplane.recovery.snapshot;
 
 import io.penstock.controlplane.platform.web.Names;
-import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Id;
 import jakarta.persistence.Table;
@@ -15,29 +14,14 @@ class SnapshotScheduleEntity {
     @Id
     String id;
 
-    @Column(name = "org_id")
     String orgId;
-
-    @Column(name = "account_id")
     String accountId;
-
     String stream;
-
-    @Column(name = "every_seconds")
     long everySeconds;
-
-    @Column(name = "start_at")
     Instant startAt;
-
     int keep;
-
-    @Column(name = "with_consumers")
     boolean withConsumers;
-
-    @Column(name = "next_at")
     Instant nextAt;
-
-    @Column(name = "created_at")
     Instant createdAt;
 
     static String id(String account, String stream) {

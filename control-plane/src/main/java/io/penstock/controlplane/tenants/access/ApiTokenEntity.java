@@ -14,51 +14,40 @@ import java.util.Set;
 @Entity
 @Table(name = "api_token")
 public class ApiTokenEntity extends TenantEntity {
-    @Column(name = "owner_kind", updatable = false)
+    @Column(updatable = false)
     public String ownerKind;
 
-    @Column(name = "owner_id", updatable = false)
+    @Column(updatable = false)
     public String ownerId;
 
     public String name;
-
     public String prefix;
-
     public String scopes;
-
-    @Column(name = "project_ids")
     public String projectIds;
-
     public String cidrs;
 
     /** What a rotation without another wish renews it for. */
-    @Column(name = "life_seconds")
     public long lifeSeconds;
 
-    @Column(name = "expires_at")
     public Instant expiresAt;
-
     public boolean disabled;
-
-    @Column(name = "revoked_at")
     public Instant revokedAt;
 
-    @Column(name = "last_used_at", insertable = false, updatable = false)
+    @Column(insertable = false, updatable = false)
     public Instant lastUsedAt;
 
-    @Column(name = "last_used_ip", insertable = false, updatable = false)
+    @Column(insertable = false, updatable = false)
     public String lastUsedIp;
 
     @Version
     public long version;
 
-    @Column(name = "created_at", updatable = false)
+    @Column(updatable = false)
     public Instant createdAt;
 
-    @Column(name = "created_by", updatable = false)
+    @Column(updatable = false)
     public String createdBy;
 
-    @Column(name = "updated_at")
     public Instant updatedAt;
 
     static List<String> list(String text) {

@@ -19,37 +19,28 @@ public class InvitationEntity extends TenantEntity {
     @Column(updatable = false)
     public String role;
 
-    @Column(name = "project_id", updatable = false)
+    @Column(updatable = false)
     public String projectId;
 
     public String state;
 
     /** Of the newest link; a newer mail replaces it. */
-    @Column(name = "secret_hash")
     public String secretHash;
 
-    @Column(name = "inviter_id", updatable = false)
+    @Column(updatable = false)
     public String inviterId;
 
-    @Column(name = "inviter_name", updatable = false)
+    @Column(updatable = false)
     public String inviterName;
 
-    @Column(name = "sent_count")
     public int sentCount;
-
-    @Column(name = "last_sent_at")
     public Instant lastSentAt;
 
-    @Column(name = "created_at", updatable = false)
+    @Column(updatable = false)
     public Instant createdAt;
 
-    @Column(name = "expires_at")
     public Instant expiresAt;
-
-    @Column(name = "accepted_at")
     public Instant acceptedAt;
-
-    @Column(name = "accepted_by")
     public String acceptedBy;
 
     @Version

@@ -11,24 +11,21 @@ import java.time.Instant;
 @Entity
 @Table(name = "service_account")
 public class ServiceAccountEntity extends TenantEntity {
-    @Column(name = "project_id", updatable = false)
+    @Column(updatable = false)
     public String projectId;
 
     public String name;
-
     public String description;
-
     public boolean disabled;
 
     @Version
     public long version;
 
-    @Column(name = "created_at", updatable = false)
+    @Column(updatable = false)
     public Instant createdAt;
 
-    @Column(name = "created_by", updatable = false)
+    @Column(updatable = false)
     public String createdBy;
 
-    @Column(name = "updated_at")
     public Instant updatedAt;
 }

@@ -19,45 +19,35 @@ import org.hibernate.annotations.DynamicUpdate;
 @DynamicUpdate
 @Table(name = "account")
 public class AccountEntity extends TenantEntity {
-    @Column(name = "project_id", updatable = false)
+    @Column(updatable = false)
     public String projectId;
 
     public String name;
-
-    @Column(name = "public_key")
     public String publicKey;
-
     public String state;
 
     /** JSON of {@link AccountLimits}. */
     public String limits;
 
     /** See {@link ChosenLimits}. */
-    @Column(name = "chosen_limits")
     public String chosenLimits = "";
 
     /** The account's own rates. */
-    @Column(name = "rate_limits")
     public RateLimits rateLimits = RateLimits.NONE;
 
     /** The plan's rates, lowered by spent budgets. They are copied here because account-service takes only one content for each generation. */
-    @Column(name = "plan_rate_limits")
     public RateLimits planRateLimits = RateLimits.NONE;
 
     /** Null for the default region. */
-    @Column(name = "home_region")
     public String homeRegion;
 
     /** The regions that it is opened to besides its home. */
-    @Column(name = "other_regions")
     @Convert(converter = NamesColumn.class)
     public List<String> otherRegions = List.of();
 
-    @Column(name = "deletion_protection")
     public boolean deletionProtection;
 
     /** JSON of {@link PermissionSet}, or null. */
-    @Column(name = "default_permissions")
     public String defaultPermissions;
 
     /** JSON list of {@link SubjectMapping}. */
@@ -67,7 +57,6 @@ public class AccountEntity extends TenantEntity {
     public String restriction;
 
     /** The generation in which the restriction last changed. */
-    @Column(name = "restriction_generation")
     public long restrictionGeneration;
 
     /** Whether the broker counts each JetStream limit as one sum over the account, which a bounded pool needs. */
@@ -76,38 +65,24 @@ public class AccountEntity extends TenantEntity {
     /** JSON of {@link Hold}, or null. */
     public String held;
 
-    @Column(name = "deleted_at")
     public Instant deletedAt;
 
     /** From then on a deleted account is gone for good. */
-    @Column(name = "purge_at")
     public Instant purgeAt;
 
-    @Column(name = "desired_generation")
     public long desiredGeneration;
-
-    @Column(name = "observed_generation")
     public long observedGeneration;
-
-    @Column(name = "sync_state")
     public String syncState;
-
-    @Column(name = "sync_error")
     public String syncError;
-
-    @Column(name = "sync_since")
     public Instant syncSince;
-
-    @Column(name = "onboarding_dismissed_at")
     public Instant onboardingDismissedAt;
 
     @Version
     public long version;
 
-    @Column(name = "created_at", updatable = false)
+    @Column(updatable = false)
     public Instant createdAt;
 
-    @Column(name = "updated_at")
     public Instant updatedAt;
 
     /** The rates in the claims: the lower of its own and the plan's. */

@@ -10,7 +10,7 @@ import java.time.Instant;
 @Entity
 @Table(name = "operation")
 public class OperationEntity extends TenantEntity {
-    @Column(name = "account_id", updatable = false)
+    @Column(updatable = false)
     public String accountId;
 
     public String kind;
@@ -26,14 +26,11 @@ public class OperationEntity extends TenantEntity {
     /** The account's generation that the broker must have reached before the last step is done. */
     public long generation;
 
-    @Column(name = "created_by")
     public String createdBy;
-
     public String error;
 
-    @Column(name = "created_at", updatable = false)
+    @Column(updatable = false)
     public Instant createdAt;
 
-    @Column(name = "updated_at")
     public Instant updatedAt;
 }

@@ -15,15 +15,13 @@ public class OrganizationEntity {
     public String id;
 
     public String name;
-
     public String state;
 
     @Version
     public long version;
 
-    @Column(name = "created_at", updatable = false)
+    @Column(updatable = false)
     public Instant createdAt;
 
-    @Column(name = "updated_at")
     public Instant updatedAt;
 }

@@ -12,21 +12,17 @@ import java.time.Instant;
 @Table(name = "project")
 public class ProjectEntity extends TenantEntity {
     public String name;
-
     public String description = "";
 
     /** development or production. */
     public String environment = "development";
 
-    @Column(name = "deletion_protection")
     public boolean deletionProtection;
 
     /** The fewest replicas of a new stream, unless its creator asks for one on purpose. */
-    @Column(name = "min_replicas")
     public int minReplicas = 1;
 
     /** Set while accounts of a deleted project can still be restored. */
-    @Column(name = "deleted_at")
     public Instant deletedAt;
 
     public boolean isProduction() {
@@ -36,9 +32,8 @@ public class ProjectEntity extends TenantEntity {
     @Version
     public long version;
 
-    @Column(name = "created_at", updatable = false)
+    @Column(updatable = false)
     public Instant createdAt;
 
-    @Column(name = "updated_at")
     public Instant updatedAt;
 }
