@@ -1,6 +1,9 @@
 package io.penstock.controlplane;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameStartingWith;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -8,6 +11,8 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import jakarta.inject.Inject;
+import jakarta.inject.Qualifier;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -57,6 +62,25 @@ class ArchitectureTest {
     @Test
     void packagesFormNoCycle() {
         slices().matching("io.penstock.(**)").should().beFreeOfCycles().check(CLASSES);
+    }
+
+    @Test
+    void nativeQueriesGoThroughSql() {
+        noClasses()
+                .should()
+                .callMethodWhere(target(nameStartingWith("createNative")))
+                .check(CLASSES);
+    }
+
+    /** Quarkus also injects a field that has only a qualifier, such as ConfigProperty. */
+    @Test
+    void noFieldIsInjected() {
+        noFields()
+                .should()
+                .beAnnotatedWith(Inject.class)
+                .orShould()
+                .beMetaAnnotatedWith(Qualifier.class)
+                .check(CLASSES);
     }
 
     @Test

@@ -3,16 +3,16 @@ package io.penstock.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
 import io.penstock.controlplane.testing.TestingBroker;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
-import jakarta.persistence.EntityManager;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +29,7 @@ class RepeatTest extends ApiTest {
 
     private final TestingBroker broker = bean(TestingBroker.class);
     private final Tenancy tenancy = bean(Tenancy.class);
-    private final EntityManager database = bean(EntityManager.class);
+    private final Sql sql = bean(Sql.class);
 
     @AfterEach
     void answerInTime() {
@@ -138,7 +138,6 @@ class RepeatTest extends ApiTest {
     }
 
     private void raise(String state) {
-        database.createNativeQuery("do $$ begin raise exception using errcode = '" + state + "'; end $$")
-                .executeUpdate();
+        sql.update("do $$ begin raise exception using errcode = '" + state + "'; end $$");
     }
 }

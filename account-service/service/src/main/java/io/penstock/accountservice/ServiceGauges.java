@@ -5,10 +5,10 @@ import io.penstock.accountservice.sync.SystemConnections;
 import io.penstock.support.observe.Audience;
 import io.penstock.support.observe.GaugeSource;
 import io.penstock.support.observe.Gauges;
+import io.penstock.support.sql.Sql;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
-import jakarta.persistence.EntityManager;
 
 /** Reports to the operator whether the nodes are reached and have the accounts' claims. */
 @Singleton
@@ -16,11 +16,13 @@ class ServiceGauges implements GaugeSource {
     private static final String ACCOUNTS = "Accounts by whether the nodes have confirmed their claims.";
 
     private final SystemConnections system;
-    private final EntityManager database;
+    private final Sql sql;
 
-    ServiceGauges(SystemConnections system, EntityManager database) {
+    private record Counts(long synced, long syncing, long failed, long changes) {}
+
+    ServiceGauges(SystemConnections system, Sql sql) {
         this.system = system;
-        this.database = database;
+        this.sql = sql;
     }
 
     @Produces
@@ -43,20 +45,21 @@ class ServiceGauges implements GaugeSource {
                     "region",
                     region.region());
         }
-        Object[] counts = QuarkusTransaction.requiringNew()
-                .call(() -> (Object[]) database.createNativeQuery("""
+        Counts counts = QuarkusTransaction.requiringNew()
+                .call(() -> sql.one(
+                        """
                         select count(*) filter (where synced_revision = revision),
                                count(*) filter (where synced_revision <> revision and last_error is null),
                                count(*) filter (where synced_revision <> revision and last_error is not null),
-                               (select count(*) from {h-schema}client_change)
-                        from {h-schema}account where state <> 'DELETED'
-                        """).getSingleResult());
-        gauges.add("penstock_accounts", ACCOUNTS, (Number) counts[0], "sync", "synced");
-        gauges.add("penstock_accounts", ACCOUNTS, (Number) counts[1], "sync", "syncing");
-        gauges.add("penstock_accounts", ACCOUNTS, (Number) counts[2], "sync", "failed");
+                               (select count(*) from account_service.client_change)
+                        from account_service.account where state <> 'DELETED'
+                        """, row -> new Counts(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4))));
+        gauges.add("penstock_accounts", ACCOUNTS, counts.synced(), "sync", "synced");
+        gauges.add("penstock_accounts", ACCOUNTS, counts.syncing(), "sync", "syncing");
+        gauges.add("penstock_accounts", ACCOUNTS, counts.failed(), "sync", "failed");
         gauges.add(
                 "penstock_client_changes_waiting",
                 "Changes by NATS clients that the control plane has not put into the audit log.",
-                (Number) counts[3]);
+                counts.changes());
     }
 }

@@ -20,11 +20,11 @@ import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.claims.SigningKey;
 import io.penstock.claims.UserClaims;
+import io.penstock.support.sql.Sql;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import io.quarkus.test.common.QuarkusTestResource;
 import io.quarkus.test.junit.QuarkusTest;
 import jakarta.inject.Inject;
-import jakarta.persistence.EntityManager;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.SecureRandom;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 @QuarkusTestResource(TestingEnvironment.class)
 class AdminApiTest {
     @Inject
-    EntityManager entities;
+    Sql sql;
 
     @Inject
     Accounts accounts;
@@ -135,12 +135,12 @@ class AdminApiTest {
         String old = Files.readString(TestingEnvironment.kekFile());
         String fresh = Base64.getEncoder().encodeToString(new SecureRandom().generateSeed(32));
         Files.writeString(TestingEnvironment.kekFile(), fresh + "\n" + old);
-        sql("insert into {h-schema}replica values (gen_random_uuid(), 'slow', 'any', 'file:old', now(), now())");
+        sql("insert into account_service.replica values (gen_random_uuid(), 'slow', 'any', 'file:old', now(), now())");
 
         assertThat(operator.post("/admin/keys/actions/rewrap", Map.of()).text("code"))
                 .isEqualTo("replicas_differ");
 
-        sql("delete from {h-schema}replica where host = 'slow'");
+        sql("delete from account_service.replica where host = 'slow'");
         for (String after = ""; after != null; ) {
             Answer slice = operator.post("/admin/keys/actions/rewrap", Map.of("after", after));
             assertThat(slice.status()).isEqualTo(200);
@@ -229,10 +229,11 @@ class AdminApiTest {
                 .extracting(key -> key.scope().role())
                 .containsExactly("account-service", "operator");
         assertThat(system.signingKeys().getLast().key()).isEqualTo(claims.issuer());
-        Object action = QuarkusTransaction.requiringNew()
-                .call(() -> entities.createNativeQuery("select action from {h-schema}audit_event where details like ?1")
-                        .setParameter(1, "%" + account + "%")
-                        .getSingleResult());
+        String action = QuarkusTransaction.requiringNew()
+                .call(() -> sql.one(
+                        "select action from account_service.audit_event where details like ?1",
+                        Sql.TEXT,
+                        "%" + account + "%"));
         assertThat(action).isEqualTo("system_user.issued");
     }
 
@@ -254,7 +255,6 @@ class AdminApiTest {
     }
 
     private void sql(String statement) {
-        QuarkusTransaction.requiringNew()
-                .run(() -> entities.createNativeQuery(statement).executeUpdate());
+        QuarkusTransaction.requiringNew().run(() -> sql.update(statement));
     }
 }

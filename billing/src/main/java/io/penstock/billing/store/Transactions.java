@@ -48,7 +48,7 @@ public class Transactions {
 
     /** Serialises an organisation's changes until the current transaction ends. Take it before reading their basis. */
     public void lock(String orgId) {
-        sql.first("select pg_advisory_xact_lock(hashtextextended(?, 0))", row -> true, orgId);
+        sql.lock(orgId);
     }
 
     private <T> T run(String setting, String value, Supplier<T> work) {
@@ -59,6 +59,6 @@ public class Transactions {
     }
 
     private void set(String setting, String value) {
-        sql.first("select set_config(?, ?, true)", row -> true, setting, value);
+        sql.execute("select set_config(?, ?, true)", setting, value);
     }
 }

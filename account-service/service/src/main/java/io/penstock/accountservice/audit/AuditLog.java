@@ -3,6 +3,7 @@ package io.penstock.accountservice.audit;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.statement.Statement;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import java.time.Clock;
@@ -22,20 +23,20 @@ public class AuditLog {
     private static final int PAGE = 500;
 
     private final EntityManager entities;
+    private final Sql sql;
     private final ObjectMapper json;
     private final Clock clock;
 
-    AuditLog(EntityManager entities, ObjectMapper json, Clock clock) {
+    AuditLog(EntityManager entities, Sql sql, ObjectMapper json, Clock clock) {
         this.entities = entities;
+        this.sql = sql;
         this.json = json;
         this.clock = clock;
     }
 
     /** Appends a link; call within the transaction of the change. Details must hold no secret. */
     public void append(Statement statement, String action, String accountId, Map<String, ?> details) {
-        entities.createNativeQuery("select pg_advisory_xact_lock(:lock)")
-                .setParameter("lock", LOCK)
-                .getSingleResult();
+        sql.execute("select pg_advisory_xact_lock(?)", LOCK);
         List<AuditEvent> last = entities.createQuery("from AuditEvent order by seq desc", AuditEvent.class)
                 .setMaxResults(1)
                 .getResultList();

@@ -1,7 +1,8 @@
 package io.penstock.accountservice.changes;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.penstock.accountservice.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
@@ -17,10 +18,14 @@ public class ChangeQueue {
     private static final int PAGE = 200;
 
     private final EntityManager entities;
+    private final Sql sql;
     private final ObjectMapper json;
 
-    ChangeQueue(EntityManager entities, ObjectMapper json) {
+    private record Stored(String accountId, String event) {}
+
+    ChangeQueue(EntityManager entities, Sql sql, ObjectMapper json) {
         this.entities = entities;
+        this.sql = sql;
         this.json = json;
     }
 
@@ -37,18 +42,18 @@ public class ChangeQueue {
             if (account.isEmpty()) {
                 return List.of();
             }
-            Number stored = (Number)
-                    entities.createNativeQuery("select count(*) from {h-schema}client_change where account_id = ?1")
-                            .setParameter(1, account.getFirst())
-                            .getSingleResult();
-            int room = Math.clamp(MAX_PER_ACCOUNT - stored.longValue(), 0, changes.size());
+            long stored = sql.one(
+                    "select count(*) from account_service.client_change where account_id = ?1",
+                    Sql.LONG,
+                    account.getFirst());
+            int room = Math.clamp(MAX_PER_ACCOUNT - stored, 0, changes.size());
             for (ClientChange change : changes.subList(0, room)) {
-                int _ = entities.createNativeQuery("insert into {h-schema}client_change (event_id, account_id, event)"
-                                + " values (?1, ?2, ?3) on conflict (event_id) do nothing")
-                        .setParameter(1, change.id())
-                        .setParameter(2, account.getFirst())
-                        .setParameter(3, json.writeValueAsString(change))
-                        .executeUpdate();
+                sql.update(
+                        "insert into account_service.client_change (event_id, account_id, event)"
+                                + " values (?1, ?2, ?3) on conflict (event_id) do nothing",
+                        change.id(),
+                        account.getFirst(),
+                        json.writeValueAsString(change));
             }
             return changes.subList(room, changes.size());
         });
@@ -57,14 +62,13 @@ public class ChangeQueue {
     /** The oldest changes, in the order in which they came. */
     public List<Entry> oldest() {
         return QuarkusTransaction.requiringNew().call(() -> {
-            List<?> rows = entities.createNativeQuery(
-                            "select account_id, event from {h-schema}client_change order by seq")
-                    .setMaxResults(PAGE)
-                    .getResultList();
+            List<Stored> rows = sql.list(
+                    "select account_id, event from account_service.client_change order by seq limit ?1",
+                    row -> new Stored(row.getString(1), row.getString(2)),
+                    PAGE);
             List<Entry> entries = new ArrayList<>();
-            for (Object row : rows) {
-                Object[] columns = (Object[]) row;
-                entries.add(new Entry((String) columns[0], json.readValue((String) columns[1], ClientChange.class)));
+            for (Stored row : rows) {
+                entries.add(new Entry(row.accountId(), json.readValue(row.event(), ClientChange.class)));
             }
             return entries;
         });
@@ -76,8 +80,6 @@ public class ChangeQueue {
             throw ProblemException.invalid("ids must name 1 to " + PAGE + " changes");
         }
         int _ = QuarkusTransaction.requiringNew()
-                .call(() -> entities.createNativeQuery("delete from {h-schema}client_change where event_id in (?1)")
-                        .setParameter(1, ids)
-                        .executeUpdate());
+                .call(() -> sql.update("delete from account_service.client_change where event_id = any (?1)", ids));
     }
 }

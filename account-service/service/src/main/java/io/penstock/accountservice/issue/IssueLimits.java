@@ -2,10 +2,11 @@ package io.penstock.accountservice.issue;
 
 import io.penstock.accountservice.config.ServiceConfig;
 import io.penstock.accountservice.custody.KeyRef;
-import io.penstock.accountservice.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 
 /**
  * How fast all replicas together issue tokens, over all and for one account, and the switch that stops everything. Each
@@ -23,11 +24,11 @@ public class IssueLimits {
     private static final String OWN = "*own:";
 
     private final ServiceConfig.Issue config;
-    private final EntityManager entities;
+    private final Sql sql;
 
-    IssueLimits(ServiceConfig config, EntityManager entities) {
+    IssueLimits(ServiceConfig config, Sql sql) {
         this.config = config.issue();
-        this.entities = entities;
+        this.sql = sql;
     }
 
     /** A problem when issuing is off or too fast. Call it outside any transaction. */
@@ -46,11 +47,11 @@ public class IssueLimits {
     private void check(String accountId, Runnable takeTokens) {
         requireEnabled();
         if (!KeyRef.isId(accountId)) {
-            throw ProblemException.notFound("there is no account " + accountId);
+            throw ProblemException.of(ErrorCode.NOT_FOUND, "there is no account " + accountId);
         }
         QuarkusTransaction.requiringNew().run(() -> {
             // All issuing queues on one row, so the commit must not wait for the disk.
-            entities.createNativeQuery("set local synchronous_commit = off").executeUpdate();
+            sql.update("set local synchronous_commit = off");
             takeTokens.run();
         });
     }
@@ -58,7 +59,7 @@ public class IssueLimits {
     /** A problem when issuing is off. */
     void requireEnabled() {
         if (!config.enabled()) {
-            throw ProblemException.unavailable("issuing_disabled", "issuing is switched off (penstock.issue.enabled)");
+            throw ProblemException.of(503, "issuing_disabled", "issuing is switched off (penstock.issue.enabled)");
         }
     }
 
@@ -66,27 +67,22 @@ public class IssueLimits {
     private void take(String bucket, int perMinute) {
         long fullIn = perMinute < 1
                 ? 2 * MINUTE_MICROS
-                : ((Number) entities.createNativeQuery("""
-                        insert into {h-schema}issue_bucket as b values (?1, %1$s + ?2)
+                : sql.one("""
+                        insert into account_service.issue_bucket as b values (?1, %1$s + ?2)
                         on conflict (name) do update set full_at = greatest(b.full_at, %1$s) + ?2
                         returning full_at - %1$s
-                        """.formatted(NOW))
-                                .setParameter(1, bucket)
-                                .setParameter(2, MINUTE_MICROS / perMinute)
-                                .getSingleResult())
-                        .longValue();
+                        """.formatted(NOW), Sql.LONG, bucket, MINUTE_MICROS / perMinute);
         if (fullIn > MINUTE_MICROS) {
-            throw ProblemException.rateLimited(
-                    "too many tokens are being issued", Math.ceilDiv(fullIn - MINUTE_MICROS, SECOND_MICROS));
+            throw ProblemException.of(ErrorCode.RATE_LIMITED, "too many tokens are being issued")
+                    .param("retry_after", Math.ceilDiv(fullIn - MINUTE_MICROS, SECOND_MICROS));
         }
     }
 
     /** Removes the buckets that are full, since a new one would be the same. */
     public void removeFull() {
-        QuarkusTransaction.requiringNew()
-                .run(() -> entities.createNativeQuery("""
-                delete from {h-schema}issue_bucket where name in
-                  (select name from {h-schema}issue_bucket where full_at < %s for update skip locked)
-                """.formatted(NOW)).executeUpdate());
+        QuarkusTransaction.requiringNew().run(() -> sql.update("""
+                delete from account_service.issue_bucket where name in
+                  (select name from account_service.issue_bucket where full_at < %s for update skip locked)
+                """.formatted(NOW)));
     }
 }

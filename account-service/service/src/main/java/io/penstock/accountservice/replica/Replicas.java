@@ -2,8 +2,8 @@ package io.penstock.accountservice.replica;
 
 import io.penstock.accountservice.custody.Custody;
 import io.penstock.accountservice.custody.VaultException;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,11 +19,11 @@ public class Replicas {
     private final UUID id = UUID.randomUUID();
     private final String host = hostName();
     private final Custody custody;
-    private final EntityManager entities;
+    private final Sql sql;
 
-    Replicas(Custody custody, EntityManager entities) {
+    Replicas(Custody custody, Sql sql) {
         this.custody = custody;
-        this.entities = entities;
+        this.sql = sql;
     }
 
     /** @param wrappingKeys the ids of those that the process has, the preferred one first */
@@ -40,33 +40,29 @@ public class Replicas {
 
     /** Records that this process is alive, and which wrapping keys it has. */
     public void report() {
-        entities.createNativeQuery("""
-                insert into {h-schema}replica values (?1, ?2, ?3, ?4, statement_timestamp(), statement_timestamp())
+        sql.update(
+                """
+                insert into account_service.replica values (?1, ?2, ?3, ?4, statement_timestamp(), statement_timestamp())
                 on conflict (id) do update set wrapping_keys = excluded.wrapping_keys, seen_at = excluded.seen_at
-                """)
-                .setParameter(1, id)
-                .setParameter(2, host)
-                .setParameter(3, custody.store().id())
-                .setParameter(4, String.join(",", custody.dataKeys().wrappingKeyIds()))
-                .executeUpdate();
+                """,
+                id,
+                host,
+                custody.store().id(),
+                String.join(",", custody.dataKeys().wrappingKeyIds()));
     }
 
     /** Removes this process, and those that died long ago. */
     void leave() {
-        entities.createNativeQuery("delete from {h-schema}replica where id = ?1 or seen_at < now() - interval '1 day'")
-                .setParameter(1, id)
-                .executeUpdate();
+        sql.update("delete from account_service.replica where id = ?1 or seen_at < now() - interval '1 day'", id);
     }
 
     /** Refuses to serve beside an earlier process with another key store, because each would lack the other's new keys. */
     void requireSameStore() {
-        List<?> others = entities.createNativeQuery("""
-                select host from {h-schema}replica where id <> ?1 and key_store <> ?2 and %s
-                and started_at < coalesce((select started_at from {h-schema}replica where id = ?1), 'infinity')
-                """.formatted(ALIVE))
-                .setParameter(1, id)
-                .setParameter(2, custody.store().id())
-                .getResultList();
+        List<String> others =
+                sql.list("""
+                select host from account_service.replica where id <> ?1 and key_store <> ?2 and %s
+                and started_at < coalesce((select started_at from account_service.replica where id = ?1), 'infinity')
+                """.formatted(ALIVE), Sql.TEXT, id, custody.store().id());
         if (!others.isEmpty()) {
             throw new VaultException("another account-service on this database (" + others.getFirst()
                     + ") has another key store: stop it, or give all replicas penstock.keystore.store=database");
@@ -74,12 +70,8 @@ public class Replicas {
     }
 
     public List<Replica> alive() {
-        List<?> rows = entities.createNativeQuery(
-                        "select host, wrapping_keys from {h-schema}replica where " + ALIVE + " order by started_at")
-                .getResultList();
-        return rows.stream()
-                .map(Object[].class::cast)
-                .map(row -> new Replica((String) row[0], List.of(((String) row[1]).split(",", -1))))
-                .toList();
+        return sql.list(
+                "select host, wrapping_keys from account_service.replica where " + ALIVE + " order by started_at",
+                row -> new Replica(row.getString(1), List.of(row.getString(2).split(",", -1))));
     }
 }

@@ -1,5 +1,6 @@
 package io.penstock.accountservice.store;
 
+import io.penstock.support.sql.Sql;
 import io.quarkus.hibernate.orm.panache.PanacheQuery;
 import io.quarkus.hibernate.orm.panache.PanacheRepositoryBase;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -11,6 +12,12 @@ import java.util.Optional;
 /** Accounts in the database. */
 @ApplicationScoped
 public class Accounts implements PanacheRepositoryBase<AccountEntity, String> {
+    private final Sql sql;
+
+    Accounts(Sql sql) {
+        this.sql = sql;
+    }
+
     /** The account, locked until the transaction ends. */
     public Optional<AccountEntity> lock(String accountId) {
         return Optional.ofNullable(findById(accountId, LockModeType.PESSIMISTIC_WRITE));
@@ -83,11 +90,8 @@ public class Accounts implements PanacheRepositoryBase<AccountEntity, String> {
 
     /** Ids of the accounts with these public keys. */
     public List<String> idsOf(Collection<String> publicKeys) {
-        List<?> ids = getEntityManager()
-                .createNativeQuery("select account_id from {h-schema}account where public_key = any (?1)")
-                .setParameter(1, publicKeys.toArray(String[]::new))
-                .getResultList();
-        return ids.stream().map(String.class::cast).toList();
+        return sql.list(
+                "select account_id from account_service.account where public_key = any (?1)", Sql.TEXT, publicKeys);
     }
 
     /** Ids of the accounts that are not deleted and have a revocation of a single key in force. */

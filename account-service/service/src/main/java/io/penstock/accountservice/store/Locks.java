@@ -1,9 +1,8 @@
 package io.penstock.accountservice.store;
 
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.time.Duration;
-import org.hibernate.Session;
 
 /** PostgreSQL's advisory locks, which hold for all replicas until the caller's transaction ends. */
 @ApplicationScoped
@@ -14,10 +13,10 @@ public class Locks {
     /** Shared while a data key may be made, exclusive while the wrapping key for new ones changes. */
     public static final String WRAPPING_KEY = "wrapping-key";
 
-    private final EntityManager entities;
+    private final Sql sql;
 
-    Locks(EntityManager entities) {
-        this.entities = entities;
+    Locks(Sql sql) {
+        this.sql = sql;
     }
 
     public void exclusive(String name) {
@@ -26,11 +25,12 @@ public class Locks {
 
     /** For a lock that another replica may hold for longer than the socket time-out. */
     public void exclusive(String name, Duration maxWait) {
-        entities.unwrap(Session.class).doWork(connection -> {
+        sql.work(connection -> {
             int usualMillis = connection.getNetworkTimeout();
             connection.setNetworkTimeout(Runnable::run, Math.toIntExact(maxWait.toMillis()));
             try {
                 exclusive(name);
+                return null;
             } finally {
                 if (!connection.isClosed()) {
                     connection.setNetworkTimeout(Runnable::run, usualMillis);
@@ -44,8 +44,6 @@ public class Locks {
     }
 
     private void take(String function, String name) {
-        entities.createNativeQuery("select " + function + "(hashtextextended(:key, 7))")
-                .setParameter("key", name)
-                .getSingleResult();
+        sql.execute("select " + function + "(hashtextextended(?, 7))", name);
     }
 }

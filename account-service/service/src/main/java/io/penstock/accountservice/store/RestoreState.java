@@ -1,30 +1,29 @@
 package io.penstock.accountservice.store;
 
-import io.penstock.accountservice.problem.ProblemException;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import jakarta.transaction.Transactional;
 
 /** Whether the installation is being restored from a backup and still lacks its streams. */
 @ApplicationScoped
 public class RestoreState {
-    private final EntityManager entities;
+    private final Sql sql;
 
-    RestoreState(EntityManager entities) {
-        this.entities = entities;
+    RestoreState(Sql sql) {
+        this.sql = sql;
     }
 
     @Transactional
     public boolean inProgress() {
-        return (Boolean) entities.createNativeQuery("select restoring from {h-schema}backup_state")
-                .getSingleResult();
+        return sql.one("select restoring from account_service.backup_state", row -> row.getBoolean(1));
     }
 
     /** Keeps the other services away from the nodes, where they would take missing streams for deleted ones. */
     public void refuseWhileInProgress() {
         if (inProgress()) {
-            throw ProblemException.unavailable("restoring", "the streams are being restored from a backup");
+            throw ProblemException.of(503, "restoring", "the streams are being restored from a backup");
         }
     }
 
@@ -33,12 +32,11 @@ public class RestoreState {
      * restore after its revision was raised.
      */
     public void end() {
-        update("update {h-schema}backup_state set restoring = false");
-        update("update {h-schema}account set revision = revision + 1 where state <> 'DELETED'");
+        update("update account_service.backup_state set restoring = false");
+        update("update account_service.account set revision = revision + 1 where state <> 'DELETED'");
     }
 
-    private void update(String sql) {
-        QuarkusTransaction.requiringNew()
-                .run(() -> entities.createNativeQuery(sql).executeUpdate());
+    private void update(String statement) {
+        QuarkusTransaction.requiringNew().run(() -> sql.update(statement));
     }
 }

@@ -10,7 +10,6 @@ import io.penstock.controlplane.platform.web.RequestInfo;
 import jakarta.inject.Singleton;
 import jakarta.persistence.EntityManager;
 import java.time.Clock;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -38,24 +37,23 @@ class StaffAudit {
     String begin(String org, String action, Object form, Map<String, ?> more) {
         ObjectNode details = form == null ? json.createObjectNode() : json.valueToTree(form);
         more.forEach((name, value) -> details.set(name, json.valueToTree(value)));
-        String id = ids.next("evt");
-        tenancy.staff(() -> database.createNativeQuery("insert into staff_audit_event"
-                        + " (id, time, actor_id, actor, action, org_id, details, request_id)"
-                        + " values (?1, ?2, ?3, ?4, ?5, ?6, ?7, ?8)")
-                .setParameter(1, id)
-                .setParameter(2, clock.instant())
-                .setParameter(3, request.principal().userId())
-                .setParameter(4, request.principal().label())
-                .setParameter(5, action)
-                .setParameter(6, org)
-                .setParameter(7, details.toString())
-                .setParameter(8, request.requestId())
-                .executeUpdate());
-        return id;
+        StaffAuditEntity event = new StaffAuditEntity();
+        event.id = ids.next("evt");
+        event.time = clock.instant();
+        event.actorId = request.principal().userId();
+        event.actor = request.principal().label();
+        event.action = action;
+        event.orgId = org;
+        event.details = details.toString();
+        event.requestId = request.requestId();
+        return tenancy.staff(() -> {
+            database.persist(event);
+            return event.id;
+        });
     }
 
     void end(String id, boolean succeeded) {
-        tenancy.staff(() -> database.createNativeQuery("update staff_audit_event set result = ?2 where id = ?1")
+        tenancy.staff(() -> database.createQuery("update StaffAuditEntity set result = ?2 where id = ?1")
                 .setParameter(1, id)
                 .setParameter(2, succeeded ? "success" : "failure")
                 .executeUpdate());
@@ -63,28 +61,22 @@ class StaffAudit {
 
     /** Newest first, and one more than the window holds. An empty {@code org} stands for all tenants. */
     List<StaffResource.StaffAuditEvent> read(String org, Window window) {
-        List<?> rows = tenancy.staff(() -> database.createNativeQuery(
-                        "select id, time, actor, action, org_id, result, details from staff_audit_event"
-                                + " where (?1 = '' or id < ?1) and (?2 = '' or org_id = ?2) order by id desc limit ?3")
+        List<StaffAuditEntity> rows = tenancy.staff(() -> database.createQuery(
+                        "from StaffAuditEntity where (?1 = '' or id < ?1) and (?2 = '' or orgId = ?2) order by id desc",
+                        StaffAuditEntity.class)
                 .setParameter(1, Objects.requireNonNullElse(window.after(), ""))
                 .setParameter(2, org)
-                .setParameter(3, window.size() + 1)
+                .setMaxResults(window.size() + 1)
                 .getResultList());
-        return rows.stream().map(row -> view((Object[]) row)).toList();
+        return rows.stream().map(this::view).toList();
     }
 
-    private StaffResource.StaffAuditEvent view(Object[] row) {
+    private StaffResource.StaffAuditEvent view(StaffAuditEntity row) {
         try {
             return new StaffResource.StaffAuditEvent(
-                    (String) row[0],
-                    (Instant) row[1],
-                    (String) row[2],
-                    (String) row[3],
-                    (String) row[4],
-                    (String) row[5],
-                    json.readTree((String) row[6]));
+                    row.id, row.time, row.actor, row.action, row.orgId, row.result, json.readTree(row.details));
         } catch (JsonProcessingException damaged) {
-            throw new IllegalStateException("the details of " + row[0] + " cannot be read", damaged);
+            throw new IllegalStateException("the details of " + row.id + " cannot be read", damaged);
         }
     }
 }

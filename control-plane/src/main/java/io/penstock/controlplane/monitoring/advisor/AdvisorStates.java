@@ -2,6 +2,7 @@ package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.LockModeType;
@@ -17,10 +18,12 @@ public class AdvisorStates {
     static final int MAX_FINDINGS = 1_000;
 
     private final EntityManager database;
+    private final Sql sql;
     private final StoredJson json;
 
-    AdvisorStates(EntityManager database, StoredJson json) {
+    AdvisorStates(EntityManager database, Sql sql, StoredJson json) {
         this.database = database;
+        this.sql = sql;
         this.json = json;
     }
 
@@ -32,15 +35,14 @@ public class AdvisorStates {
     /** Waits for other checks of the account, on any control plane. Whoever changes its alerts holds this lock too. */
     public AdvisorStateEntity lock(Scope scope, String accountId) {
         AdvisorStateEntity blank = blank();
-        database.createNativeQuery(
-                        "insert into advisor_state (id, org_id, settings, complete, omitted, trends, findings)"
-                                + " values (?1, ?2, ?3, false, 0, ?4, ?5) on conflict do nothing")
-                .setParameter(1, accountId)
-                .setParameter(2, scope.orgId())
-                .setParameter(3, blank.settings)
-                .setParameter(4, blank.trends)
-                .setParameter(5, blank.findings)
-                .executeUpdate();
+        sql.update(
+                "insert into advisor_state (id, org_id, settings, complete, omitted, trends, findings)"
+                        + " values (?1, ?2, ?3, false, 0, ?4, ?5) on conflict do nothing",
+                accountId,
+                scope.orgId(),
+                blank.settings,
+                blank.trends,
+                blank.findings);
         return database.find(AdvisorStateEntity.class, accountId, LockModeType.PESSIMISTIC_WRITE);
     }
 

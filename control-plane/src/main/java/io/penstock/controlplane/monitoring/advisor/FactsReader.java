@@ -3,7 +3,6 @@ package io.penstock.controlplane.monitoring.advisor;
 import io.penstock.controlplane.activity.connection.ConnectedKeys;
 import io.penstock.controlplane.activity.edge.EdgeSiteStates;
 import io.penstock.controlplane.activity.sample.Sample;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.provisioning.credential.IssuanceEntity;
@@ -12,8 +11,10 @@ import io.penstock.controlplane.provisioning.credential.UserEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.project.DefaultReplicas;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.Tuple;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -105,13 +106,13 @@ class FactsReader {
                         "select i, u from IssuanceEntity i join UserEntity u on u.id = i.userId where i.accountId = ?1"
                                 + " and i.state = 'issued' and (i.expiresAt is null or i.expiresAt > ?2)"
                                 + " and not u.disabled and u.deletedAt is null order by i.id desc",
-                        Object[].class)
+                        Tuple.class)
                 .setParameter(1, accountId)
                 .setParameter(2, expiredSince)
                 .setMaxResults(Facts.MAX_CREDENTIALS)
                 .getResultList()
                 .stream()
-                .map(row -> credential((IssuanceEntity) row[0], (UserEntity) row[1]))
+                .map(row -> credential(row.get(0, IssuanceEntity.class), row.get(1, UserEntity.class)))
                 .toList();
     }
 

@@ -3,6 +3,7 @@ package io.penstock.controlplane.monitoring.alert;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.TenantRepository;
 import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 import java.util.Objects;
@@ -10,6 +11,12 @@ import java.util.Objects;
 /** Alerts of one organisation. */
 @ApplicationScoped
 public class AlertRepository extends TenantRepository<AlertEntity> {
+    private final Sql sql;
+
+    AlertRepository(Sql sql) {
+        this.sql = sql;
+    }
+
     List<AlertEntity> open(String accountId) {
         return list("accountId = ?1 and state <> ?2", accountId, AlertEntity.State.RESOLVED);
     }
@@ -29,12 +36,10 @@ public class AlertRepository extends TenantRepository<AlertEntity> {
     }
 
     void prune(String orgId, int kept) {
-        flush();
-        getEntityManager()
-                .createNativeQuery("delete from alert where id in (select id from alert"
-                        + " where org_id = ?1 and state = 'RESOLVED' order by resolved_at desc offset ?2)")
-                .setParameter(1, orgId)
-                .setParameter(2, kept)
-                .executeUpdate();
+        sql.update(
+                "delete from alert where id in (select id from alert"
+                        + " where org_id = ?1 and state = 'RESOLVED' order by resolved_at desc offset ?2)",
+                orgId,
+                kept);
     }
 }

@@ -3,8 +3,8 @@ package io.penstock.controlplane.monitoring.alert;
 import io.penstock.controlplane.monitoring.advisor.Codes;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
@@ -12,7 +12,7 @@ import java.time.ZoneOffset;
 /** Counts what an organisation sends in a day, in the caller's transaction. */
 @ApplicationScoped
 class Quotas {
-    private final EntityManager database;
+    private final Sql sql;
     private final AlertLimits limits;
     private final Clock clock;
 
@@ -26,8 +26,8 @@ class Quotas {
         }
     }
 
-    Quotas(EntityManager database, AlertLimits limits, Clock clock) {
-        this.database = database;
+    Quotas(Sql sql, AlertLimits limits, Clock clock) {
+        this.sql = sql;
         this.limits = limits;
         this.clock = clock;
     }
@@ -35,16 +35,15 @@ class Quotas {
     /** False when the day's quota is used up. */
     boolean take(String orgId, Kind kind) {
         return most(kind) > 0
-                && database.createNativeQuery(
-                                        "insert into alert_quota as q (org_id, kind, day, used) values (?1, ?2, ?3, 1)"
-                                                + " on conflict (org_id, kind) do update set day = greatest(q.day, excluded.day),"
-                                                + " used = case when q.day < excluded.day then 1 else q.used + 1 end"
-                                                + " where q.day < excluded.day or q.used < ?4")
-                                .setParameter(1, orgId)
-                                .setParameter(2, kind.name())
-                                .setParameter(3, LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC))
-                                .setParameter(4, most(kind))
-                                .executeUpdate()
+                && sql.update(
+                                "insert into alert_quota as q (org_id, kind, day, used) values (?1, ?2, ?3, 1)"
+                                        + " on conflict (org_id, kind) do update set day = greatest(q.day, excluded.day),"
+                                        + " used = case when q.day < excluded.day then 1 else q.used + 1 end"
+                                        + " where q.day < excluded.day or q.used < ?4",
+                                orgId,
+                                kind.name(),
+                                LocalDate.ofInstant(clock.instant(), ZoneOffset.UTC),
+                                most(kind))
                         == 1;
     }
 

@@ -2,10 +2,10 @@ package io.penstock.controlplane.monitoring.alert;
 
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Secrets;
+import io.penstock.support.sql.Sql;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.inject.Singleton;
-import jakarta.persistence.EntityManager;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;
@@ -24,17 +24,19 @@ class Resealing {
     private final Secrets secrets;
     private final ChannelSecrets channelSecrets;
     private final Tenancy tenancy;
-    private final EntityManager database;
+    private final Sql sql;
     private final AtomicReference<Counts> logged = new AtomicReference<>();
 
     /** Keys that a round found under the alternate, and under neither secret. */
     record Counts(int underAlternate, int unreadable) {}
 
-    Resealing(Secrets secrets, ChannelSecrets channelSecrets, Tenancy tenancy, EntityManager database) {
+    private record Sealed(String id, String orgId, byte[] secret) {}
+
+    Resealing(Secrets secrets, ChannelSecrets channelSecrets, Tenancy tenancy, Sql sql) {
         this.secrets = secrets;
         this.channelSecrets = channelSecrets;
         this.tenancy = tenancy;
-        this.database = database;
+        this.sql = sql;
     }
 
     @Scheduled(every = "1m", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
@@ -54,10 +56,12 @@ class Resealing {
     Counts resealAll() {
         int underAlternate = 0;
         int unreadable = 0;
-        for (List<Object[]> page = after(""); !page.isEmpty(); page = after((String) page.getLast()[0])) {
-            for (Object[] row : page) {
+        for (List<Sealed> page = after("");
+                !page.isEmpty();
+                page = after(page.getLast().id())) {
+            for (Sealed row : page) {
                 try {
-                    if (reseal((String) row[0], (String) row[1], (byte[]) row[2])) {
+                    if (reseal(row.id(), row.orgId(), row.secret())) {
                         underAlternate++;
                     }
                 } catch (GeneralSecurityException otherSecret) {
@@ -73,21 +77,20 @@ class Resealing {
         Optional<byte[]> again = channelSecrets.resealed(id, sealed);
         again.ifPresent(next -> tenancy.runAs(
                 orgId,
-                _ -> database.createNativeQuery(
-                                "update notification_channel set secret = ?3 where id = ?1 and secret = ?2")
-                        .setParameter(1, id)
-                        .setParameter(2, sealed)
-                        .setParameter(3, next)
-                        .executeUpdate()));
+                _ -> sql.update(
+                        "update notification_channel set secret = ?3 where id = ?1 and secret = ?2",
+                        id,
+                        sealed,
+                        next)));
         return again.isPresent();
     }
 
-    private List<Object[]> after(String id) {
-        List<?> rows = tenancy.worker(() -> database.createNativeQuery("select id, org_id, secret"
-                        + " from notification_channel where secret is not null and id > ?1 order by id limit ?2")
-                .setParameter(1, id)
-                .setParameter(2, PAGE)
-                .getResultList());
-        return rows.stream().map(Object[].class::cast).toList();
+    private List<Sealed> after(String id) {
+        return tenancy.worker(() -> sql.list(
+                "select id, org_id, secret"
+                        + " from notification_channel where secret is not null and id > ?1 order by id limit ?2",
+                row -> new Sealed(row.getString(1), row.getString(2), row.getBytes(3)),
+                id,
+                PAGE));
     }
 }

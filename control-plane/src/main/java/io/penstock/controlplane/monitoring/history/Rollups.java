@@ -1,15 +1,13 @@
 package io.penstock.controlplane.monitoring.history;
 
 import io.penstock.controlplane.activity.sample.SeriesKey;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.sql.Array;
-import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -17,25 +15,24 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
-import org.hibernate.Session;
 
 /** The rows of series. Runs in its caller's transaction; only the holder of an account's lease writes. */
 @ApplicationScoped
 class Rollups {
-    private final EntityManager database;
+    private final Sql sql;
 
-    Rollups(EntityManager database) {
-        this.database = database;
+    Rollups(Sql sql) {
+        this.sql = sql;
     }
 
     /** Adds a step to these series, given with their ids. */
     void add(String orgId, Map<SeriesKey, Long> series, Step step) {
-        database.unwrap(Session.class).doWork(connection -> {
+        sql.work(connection -> {
             Instant from = step.spans().getFirst().from();
             Map<Resolution, Map<Long, List<Bucket>>> stored = new HashMap<>();
             for (Resolution resolution : Resolution.values()) {
                 Instant to = step.snapshot().time();
-                stored.put(resolution, select(connection, series.values(), resolution, resolution.floor(from), to));
+                stored.put(resolution, select(series.values(), resolution, resolution.floor(from), to));
             }
             try (PreparedStatement upsert = connection.prepareStatement(
                     "insert into history_bucket (series_id, step_seconds, starts_at, org_id, repeats, means, peaks, seconds)"
@@ -50,48 +47,39 @@ class Rollups {
                         bind(upsert, orgId, one.getValue(), merged);
                     }
                 }
-                upsert.executeBatch();
+                return upsert.executeBatch();
             }
         });
     }
 
     /** The rows that may reach into a range; one that starts later does so through its repeats. */
     List<Bucket> read(long series, Resolution resolution, Instant from, Instant now) {
-        return database.unwrap(Session.class)
-                .doReturningWork(
-                        connection -> select(connection, List.of(series), resolution, resolution.floor(from), now))
-                .getOrDefault(series, List.of());
+        return select(List.of(series), resolution, resolution.floor(from), now).getOrDefault(series, List.of());
     }
 
     void expire(String accountId, Instant now) {
         for (Resolution resolution : Resolution.values()) {
-            database.createNativeQuery("delete from history_bucket where step_seconds = ?2 and starts_at < ?3"
-                            + " and series_id in (select id from history_series where account_id = ?1)")
-                    .setParameter(1, accountId)
-                    .setParameter(2, resolution.seconds())
-                    .setParameter(3, resolution.oldest(now))
-                    .executeUpdate();
+            sql.update(
+                    "delete from history_bucket where step_seconds = ?2 and starts_at < ?3"
+                            + " and series_id in (select id from history_series where account_id = ?1)",
+                    accountId,
+                    resolution.seconds(),
+                    resolution.oldest(now));
         }
     }
 
-    private static Map<Long, List<Bucket>> select(
-            Connection connection, Collection<Long> series, Resolution resolution, Instant from, Instant to)
-            throws SQLException {
+    private Map<Long, List<Bucket>> select(Collection<Long> series, Resolution resolution, Instant from, Instant to) {
         Map<Long, List<Bucket>> found = new HashMap<>();
-        try (PreparedStatement select = connection.prepareStatement(
-                "select series_id, starts_at, repeats, means, peaks, seconds from history_bucket"
-                        + " where series_id = any (?) and step_seconds = ? and starts_at between ? and ?")) {
-            select.setArray(1, connection.createArrayOf("int8", series.toArray()));
-            select.setInt(2, resolution.seconds());
-            select.setObject(3, from.atOffset(ZoneOffset.UTC));
-            select.setObject(4, to.atOffset(ZoneOffset.UTC));
-            try (ResultSet rows = select.executeQuery()) {
-                while (rows.next()) {
-                    found.computeIfAbsent(rows.getLong(1), _ -> new ArrayList<>())
-                            .add(bucket(resolution, rows));
-                }
-            }
-        }
+        sql.list(
+                        "select series_id, starts_at, repeats, means, peaks, seconds from history_bucket"
+                                + " where series_id = any (?) and step_seconds = ? and starts_at between ? and ?",
+                        row -> Map.entry(row.getLong(1), bucket(resolution, row)),
+                        series.toArray(Long[]::new),
+                        resolution.seconds(),
+                        from,
+                        to)
+                .forEach(row -> found.computeIfAbsent(row.getKey(), _ -> new ArrayList<>())
+                        .add(row.getValue()));
         return found;
     }
 
@@ -103,8 +91,7 @@ class Rollups {
         for (int i = 0; i < means.length; i++) {
             cells.add(new Bucket.Cell(means[i], peaks[i], seconds[i]));
         }
-        Instant start = row.getObject("starts_at", OffsetDateTime.class).toInstant();
-        return new Bucket(resolution, start, row.getInt("repeats"), cells);
+        return new Bucket(resolution, Sql.instant(row, "starts_at"), row.getInt("repeats"), cells);
     }
 
     private static void bind(PreparedStatement upsert, String orgId, long series, Bucket bucket) throws SQLException {

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.monitoring.history;
 
 import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -16,7 +16,7 @@ class SampleQueue {
 
     private static final Duration LARGE_LEASE = Duration.ofMinutes(2);
 
-    private final EntityManager database;
+    private final Sql sql;
     private final Tenancy tenancy;
 
     /**
@@ -39,8 +39,8 @@ class SampleQueue {
      */
     record Next(Instant earliest, Instant due, boolean large, int failures) {}
 
-    SampleQueue(EntityManager database, Tenancy tenancy) {
-        this.database = database;
+    SampleQueue(Sql sql, Tenancy tenancy) {
+        this.sql = sql;
         this.tenancy = tenancy;
     }
 
@@ -57,39 +57,35 @@ class SampleQueue {
     private Optional<Task> lease(String condition, Object value, Instant now, Duration length) {
         Instant until = now.plus(length);
         // Without `materialized`, PostgreSQL may run the subquery for each row of the table and lease them all.
-        List<?> rows = tenancy.worker(() -> database.createNativeQuery(
-                        "with due as materialized (select account_id, quiet_until from sample_task where leased_until <= ?1 and "
-                                + condition + " order by next_at limit 1 for update skip locked)"
-                                + " update sample_task t set leased_until = ?2, woken = false, quiet_until = null from due"
-                                + " where t.account_id = due.account_id"
-                                + " returning t.account_id, t.org_id, t.large, t.failures, due.quiet_until")
-                .setParameter(1, now)
-                .setParameter(2, until)
-                .setParameter(3, value)
-                .getResultList());
-        return rows.stream()
-                .map(row -> (Object[]) row)
-                .map(row -> new Task(
-                        (String) row[0],
-                        (String) row[1],
-                        (Boolean) row[2],
-                        ((Number) row[3]).intValue(),
-                        Optional.ofNullable((Instant) row[4]),
-                        until))
-                .findFirst();
+        return tenancy.worker(() -> sql.first(
+                "with due as materialized (select account_id, quiet_until from sample_task where leased_until <= ?1 and "
+                        + condition + " order by next_at limit 1 for update skip locked)"
+                        + " update sample_task t set leased_until = ?2, woken = false, quiet_until = null from due"
+                        + " where t.account_id = due.account_id"
+                        + " returning t.account_id, t.org_id, t.large, t.failures, due.quiet_until",
+                row -> new Task(
+                        row.getString(1),
+                        row.getString(2),
+                        row.getBoolean(3),
+                        row.getInt(4),
+                        Optional.ofNullable(Sql.instant(row, 5)),
+                        until),
+                now,
+                until,
+                value));
     }
 
     /** Ends the lease in the caller's transaction. False when it was lost: then nothing may be written. */
     boolean finish(Task task, Next next) {
-        return database.createNativeQuery("update sample_task set leased_until = 'epoch', earliest_at = ?3,"
-                                + " due_at = ?4, large = ?5, failures = ?6 where account_id = ?1 and leased_until = ?2")
-                        .setParameter(1, task.accountId())
-                        .setParameter(2, task.leasedUntil())
-                        .setParameter(3, next.earliest())
-                        .setParameter(4, next.due())
-                        .setParameter(5, next.large())
-                        .setParameter(6, next.failures())
-                        .executeUpdate()
+        return sql.update(
+                        "update sample_task set leased_until = 'epoch', earliest_at = ?3,"
+                                + " due_at = ?4, large = ?5, failures = ?6 where account_id = ?1 and leased_until = ?2",
+                        task.accountId(),
+                        task.leasedUntil(),
+                        next.earliest(),
+                        next.due(),
+                        next.large(),
+                        next.failures())
                 == 1;
     }
 
@@ -98,33 +94,30 @@ class SampleQueue {
      * sampler, which may hold the row.
      */
     void wake(String accountId, Instant dueAfter) {
-        database.createNativeQuery(
-                        "update sample_task set woken = true where account_id in (select account_id"
-                                + " from sample_task where account_id = ?1 and not woken and due_at > ?2 for update skip locked)")
-                .setParameter(1, accountId)
-                .setParameter(2, dueAfter)
-                .executeUpdate();
+        sql.update(
+                "update sample_task set woken = true where account_id in (select account_id"
+                        + " from sample_task where account_id = ?1 and not woken and due_at > ?2 for update skip locked)",
+                accountId,
+                dueAfter);
     }
 
     /** Notes that a client connected to these accounts after {@code since}, and wakes those due later than {@code dueAfter}. */
     void connected(List<String> accountIds, Instant since, Instant dueAfter) {
-        tenancy.worker(
-                () -> database.createNativeQuery("update sample_task set quiet_until = coalesce(quiet_until, ?2),"
-                                + " woken = woken or due_at > ?3 or (not large and leased_until > 'epoch')"
-                                + " where account_id in (select account_id from sample_task where account_id = any (?1)"
-                                + " and (quiet_until is null or (not woken and due_at > ?3)) for update skip locked)")
-                        .setParameter(1, accountIds.toArray(String[]::new))
-                        .setParameter(2, since)
-                        .setParameter(3, dueAfter)
-                        .executeUpdate());
+        tenancy.worker(() -> sql.update(
+                "update sample_task set quiet_until = coalesce(quiet_until, ?2),"
+                        + " woken = woken or due_at > ?3 or (not large and leased_until > 'epoch')"
+                        + " where account_id in (select account_id from sample_task where account_id = any (?1)"
+                        + " and (quiet_until is null or (not woken and due_at > ?3)) for update skip locked)",
+                accountIds,
+                since,
+                dueAfter));
     }
 
     /** Wakes every account that is due later than {@code dueAfter}. */
     void wakeAll(Instant dueAfter) {
-        tenancy.worker(() -> database.createNativeQuery(
-                        "update sample_task set woken = true where account_id in"
-                                + " (select account_id from sample_task where not woken and due_at > ?1 for update skip locked)")
-                .setParameter(1, dueAfter)
-                .executeUpdate());
+        tenancy.worker(() -> sql.update(
+                "update sample_task set woken = true where account_id in"
+                        + " (select account_id from sample_task where not woken and due_at > ?1 for update skip locked)",
+                dueAfter));
     }
 }

@@ -3,8 +3,8 @@ package io.penstock.controlplane.monitoring.history;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.activity.sample.Snapshot;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -14,7 +14,6 @@ import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
@@ -29,28 +28,31 @@ class SampleStore {
     /** Snapshots of large accounts that stay decoded; each takes up to about 20 MB. */
     private static final int MOST_CACHED = 4;
 
-    private final EntityManager database;
+    private final Sql sql;
     private final ObjectMapper json;
     private final Map<String, Snapshot> cache = Collections.synchronizedMap(new LinkedHashMap<>(16, 0.75f, true));
 
-    SampleStore(EntityManager database, ObjectMapper json) {
-        this.database = database;
+    SampleStore(Sql sql, ObjectMapper json) {
+        this.sql = sql;
         this.json = json.copy().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     }
 
     Optional<StoredSample> find(String accountId) {
         Snapshot cached = cache.get(accountId);
-        List<?> rows = database.createNativeQuery("select idle_since, continues_until,"
-                        + " case when taken_at <> ?2 then document end from account_sample where account_id = ?1")
-                .setParameter(1, accountId)
-                .setParameter(2, cached == null ? Instant.EPOCH : cached.time())
-                .getResultList();
-        if (rows.isEmpty()) {
-            return Optional.empty();
-        }
-        Object[] row = (Object[]) rows.getFirst();
-        Optional<Snapshot> snapshot = row[2] == null ? Optional.ofNullable(cached) : decode(accountId, (byte[]) row[2]);
-        return snapshot.map(found -> new StoredSample(found, (Instant) row[0], (Instant) row[1]));
+        return sql.first(
+                "select idle_since, continues_until,"
+                        + " case when taken_at <> ?2 then document end from account_sample where account_id = ?1",
+                row -> {
+                    byte[] document = row.getBytes(3);
+                    Snapshot snapshot = document == null
+                            ? cached
+                            : decode(accountId, document).orElse(null);
+                    return snapshot == null
+                            ? null
+                            : new StoredSample(snapshot, Sql.instant(row, 1), Sql.instant(row, 2));
+                },
+                accountId,
+                cached == null ? Instant.EPOCH : cached.time());
     }
 
     /** Takes time for a large account, so it is called before the transaction. */
@@ -65,28 +67,28 @@ class SampleStore {
     }
 
     void save(String orgId, String accountId, StoredSample sample, byte[] document) {
-        database.createNativeQuery("insert into account_sample"
+        sql.update(
+                "insert into account_sample"
                         + " (account_id, org_id, taken_at, idle_since, continues_until, document)"
                         + " values (?1, ?2, ?3, ?4, ?5, ?6) on conflict (account_id) do update set"
                         + " taken_at = excluded.taken_at, idle_since = excluded.idle_since,"
-                        + " continues_until = excluded.continues_until, document = excluded.document")
-                .setParameter(1, accountId)
-                .setParameter(2, orgId)
-                .setParameter(3, sample.snapshot().time())
-                .setParameter(4, sample.idleSince())
-                .setParameter(5, sample.continuesUntil())
-                .setParameter(6, document)
-                .executeUpdate();
+                        + " continues_until = excluded.continues_until, document = excluded.document",
+                accountId,
+                orgId,
+                sample.snapshot().time(),
+                sample.idleSince(),
+                sample.continuesUntil(),
+                document);
         remember(accountId, sample.snapshot());
     }
 
     /** Makes the sample overdue from now on, so that an idle account's outage shows as a gap too. */
     void endContinuity(String accountId, Instant now) {
-        database.createNativeQuery("update account_sample set continues_until = least(continues_until, ?2)"
-                        + " where account_id = ?1 and idle_since < taken_at")
-                .setParameter(1, accountId)
-                .setParameter(2, now)
-                .executeUpdate();
+        sql.update(
+                "update account_sample set continues_until = least(continues_until, ?2)"
+                        + " where account_id = ?1 and idle_since < taken_at",
+                accountId,
+                now);
     }
 
     /** A document that cannot be read counts as none, and the next sample replaces it. */

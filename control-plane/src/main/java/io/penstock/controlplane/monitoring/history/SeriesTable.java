@@ -1,12 +1,11 @@
 package io.penstock.controlplane.monitoring.history;
 
 import io.penstock.controlplane.activity.sample.SeriesKey;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /** Which streams and consumers of an account have a series. Runs in its caller's transaction. */
@@ -15,13 +14,13 @@ class SeriesTable {
     /** {@code active_at} is written at most this often. */
     private static final Duration ACTIVITY_PRECISION = Duration.ofHours(1);
 
-    private final EntityManager database;
+    private final Sql sql;
     private final HistoryConfig config;
 
     record Series(long id, Instant activeAt) {}
 
-    SeriesTable(EntityManager database, HistoryConfig config) {
-        this.database = database;
+    SeriesTable(Sql sql, HistoryConfig config) {
+        this.sql = sql;
         this.config = config;
     }
 
@@ -35,15 +34,13 @@ class SeriesTable {
 
     Map<SeriesKey, Series> of(String accountId) {
         Map<SeriesKey, Series> found = new HashMap<>();
-        List<?> rows = database.createNativeQuery(
-                        "select stream, consumer, id, active_at from history_series where account_id = ?1")
-                .setParameter(1, accountId)
-                .getResultList();
-        rows.stream()
-                .map(row -> (Object[]) row)
-                .forEach(row -> found.put(
-                        new SeriesKey((String) row[0], (String) row[1]),
-                        new Series(((Number) row[2]).longValue(), (Instant) row[3])));
+        sql.list(
+                        "select stream, consumer, id, active_at from history_series where account_id = ?1",
+                        row -> Map.entry(
+                                new SeriesKey(row.getString(1), row.getString(2)),
+                                new Series(row.getLong(3), Sql.instant(row, 4))),
+                        accountId)
+                .forEach(row -> found.put(row.getKey(), row.getValue()));
         return found;
     }
 
@@ -73,10 +70,10 @@ class SeriesTable {
 
     /** Removes the series whose rows have all expired. */
     void removeEmpty(String accountId) {
-        database.createNativeQuery("delete from history_series s where account_id = ?1"
-                        + " and not exists (select from history_bucket b where b.series_id = s.id)")
-                .setParameter(1, accountId)
-                .executeUpdate();
+        sql.update(
+                "delete from history_series s where account_id = ?1"
+                        + " and not exists (select from history_bucket b where b.series_id = s.id)",
+                accountId);
     }
 
     private void noteActivity(Map<SeriesKey, Series> all, Step step) {
@@ -89,29 +86,23 @@ class SeriesTable {
                 .map(one -> one.getValue().id())
                 .toArray(Long[]::new);
         if (active.length > 0) {
-            database.createNativeQuery("update history_series set active_at = ?2 where id = any (?1)")
-                    .setParameter(1, active)
-                    .setParameter(2, now)
-                    .executeUpdate();
+            sql.update("update history_series set active_at = ?2 where id = any (?1)", active, now);
         }
     }
 
     private long insert(String orgId, String accountId, SeriesKey key, Instant now) {
-        Object id = database.createNativeQuery(
-                        "insert into history_series (org_id, account_id, stream, consumer, active_at)"
-                                + " values (?1, ?2, ?3, ?4, ?5) returning id")
-                .setParameter(1, orgId)
-                .setParameter(2, accountId)
-                .setParameter(3, key.stream())
-                .setParameter(4, key.consumer())
-                .setParameter(5, now)
-                .getSingleResult();
-        return ((Number) id).longValue();
+        return sql.one(
+                "insert into history_series (org_id, account_id, stream, consumer, active_at)"
+                        + " values (?1, ?2, ?3, ?4, ?5) returning id",
+                Sql.LONG,
+                orgId,
+                accountId,
+                key.stream(),
+                key.consumer(),
+                now);
     }
 
     private void delete(long id) {
-        database.createNativeQuery("delete from history_series where id = ?1")
-                .setParameter(1, id)
-                .executeUpdate();
+        sql.update("delete from history_series where id = ?1", id);
     }
 }

@@ -17,8 +17,8 @@ import io.penstock.controlplane.tenants.plan.Entitlements;
 import io.penstock.controlplane.tenants.project.DefaultReplicas;
 import io.penstock.controlplane.tenants.project.ProjectEntity;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
@@ -39,7 +39,7 @@ class BootstrapSteps {
     private final Locator locator;
     private final RoleAssignments roles;
     private final Audit audit;
-    private final EntityManager database;
+    private final Sql sql;
     private final Clock clock;
     private final Entitlements entitlements;
 
@@ -55,7 +55,7 @@ class BootstrapSteps {
             Locator locator,
             RoleAssignments roles,
             Audit audit,
-            EntityManager database,
+            Sql sql,
             Clock clock,
             Entitlements entitlements) {
         this.tenancy = tenancy;
@@ -69,7 +69,7 @@ class BootstrapSteps {
         this.locator = locator;
         this.roles = roles;
         this.audit = audit;
-        this.database = database;
+        this.sql = sql;
         this.clock = clock;
         this.entitlements = entitlements;
     }
@@ -128,11 +128,11 @@ class BootstrapSteps {
         organization.updatedAt = now;
         organizations.persistAndFlush(organization);
         entitlements.open(scope);
-        database.createNativeQuery("insert into membership (org_id, user_id, created_at) values (?1, ?2, ?3)")
-                .setParameter(1, plan.orgId)
-                .setParameter(2, plan.userId)
-                .setParameter(3, now)
-                .executeUpdate();
+        sql.update(
+                "insert into membership (org_id, user_id, created_at) values (?1, ?2, ?3)",
+                plan.orgId,
+                plan.userId,
+                now);
         locator.add(plan.orgId, plan.orgId);
         roles.give(scope, Principal.Kind.USER, plan.userId, Role.OWNER, null);
         audit.success(scope, "organization.created", "/v1/orgs/" + plan.orgId, Map.of("name", plan.orgName));

@@ -3,8 +3,6 @@ package io.penstock.controlplane.people.bootstrap;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Background;
@@ -12,10 +10,13 @@ import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.tenants.org.OrganizationStarter;
 import io.penstock.controlplane.tenants.org.Organizations;
 import io.penstock.controlplane.tenants.plan.Owners;
+import io.penstock.support.job.Backoff;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
+import io.penstock.support.sql.Sql;
 import jakarta.persistence.LockModeType;
 import java.time.Clock;
 import java.time.Duration;
@@ -34,6 +35,7 @@ import org.jboss.logging.Logger;
 @ApplicationScoped
 public class Bootstraps implements OrganizationStarter {
     private static final Logger LOG = Logger.getLogger(Bootstraps.class);
+    private static final Backoff RETRY = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(64));
     /** A saga whose runner died is taken up after this time. */
     private static final Duration LEASE = Duration.ofSeconds(60);
 
@@ -49,7 +51,7 @@ public class Bootstraps implements OrganizationStarter {
     private final BootstrapSteps steps;
     private final Organizations organizations;
     private final OrganizationNames names;
-    private final EntityManager database;
+    private final Sql sql;
     private final ObjectMapper json;
     private final Ids ids;
     private final Clock clock;
@@ -63,7 +65,7 @@ public class Bootstraps implements OrganizationStarter {
             BootstrapSteps steps,
             Organizations organizations,
             OrganizationNames names,
-            EntityManager database,
+            Sql sql,
             ObjectMapper json,
             Ids ids,
             Clock clock,
@@ -75,7 +77,7 @@ public class Bootstraps implements OrganizationStarter {
         this.steps = steps;
         this.organizations = organizations;
         this.names = names;
-        this.database = database;
+        this.sql = sql;
         this.json = json;
         this.ids = ids;
         this.clock = clock;
@@ -189,13 +191,13 @@ public class Bootstraps implements OrganizationStarter {
     @RunOnVirtualThread
     void resume() {
         for (BootstrapEntity saga : tenancy.worker(this::take)) {
-            Principal who = tenancy.asSubject("", saga.userId, () -> {
-                Object[] row =
-                        (Object[]) database.createNativeQuery("select sub, email, name from app_user where id = ?1")
-                                .setParameter(1, saga.userId)
-                                .getSingleResult();
-                return new Principal(saga.userId, (String) row[0], (String) row[1], (String) row[2]);
-            });
+            Principal who = tenancy.asSubject(
+                    "",
+                    saga.userId,
+                    () -> sql.one(
+                            "select sub, email, name from app_user where id = ?1",
+                            row -> new Principal(saga.userId, row.getString(1), row.getString(2), row.getString(3)),
+                            saga.userId));
             advance(saga, who);
         }
     }
@@ -232,7 +234,7 @@ public class Bootstraps implements OrganizationStarter {
                         ? problem.code().code()
                         : "unavailable";
                 list.set(at, new BootstrapView.Step(step.code(), "failed", code));
-                keep(saga, list, "failed", Duration.ofSeconds(1L << Math.min(6, saga.attempts)), 1);
+                keep(saga, list, "failed", RETRY.pause(saga.attempts), 1);
                 return;
             }
             list.set(at, new BootstrapView.Step(step.code(), "succeeded", null));

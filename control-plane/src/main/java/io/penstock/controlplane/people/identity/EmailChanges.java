@@ -3,14 +3,14 @@ package io.penstock.controlplane.people.identity;
 import io.penstock.controlplane.monitoring.alert.MemberChannels;
 import io.penstock.controlplane.people.identity.UserDirectory.DirectoryUser;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.tenants.org.Organizations;
 import io.penstock.controlplane.tenants.plan.OwnerMoves;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import jakarta.inject.Singleton;
-import jakarta.persistence.EntityManager;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +28,7 @@ class EmailChanges {
     private final MemberChannels channels;
     private final Organizations organizations;
     private final Tenancy tenancy;
-    private final EntityManager database;
+    private final Sql sql;
     private final Audit audit;
 
     EmailChanges(
@@ -41,7 +41,7 @@ class EmailChanges {
             MemberChannels channels,
             Organizations organizations,
             Tenancy tenancy,
-            EntityManager database,
+            Sql sql,
             Audit audit) {
         this.directory = directory;
         this.users = users;
@@ -52,7 +52,7 @@ class EmailChanges {
         this.channels = channels;
         this.organizations = organizations;
         this.tenancy = tenancy;
-        this.database = database;
+        this.sql = sql;
         this.audit = audit;
     }
 
@@ -123,10 +123,8 @@ class EmailChanges {
         if (isInUse(holder)) {
             throw ProblemException.of(ErrorCode.ALREADY_EXISTS, "This address has a login already.");
         }
-        tenancy.anonymous(() -> database.createNativeQuery(
-                        "update signup set state = 'superseded' where email = ?1 and state = 'pending'")
-                .setParameter(1, holder.email())
-                .executeUpdate());
+        tenancy.anonymous(() -> sql.update(
+                "update signup set state = 'superseded' where email = ?1 and state = 'pending'", holder.email()));
         directory.delete(holder.id());
     }
 }

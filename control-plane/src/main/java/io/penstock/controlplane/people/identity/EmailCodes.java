@@ -1,16 +1,16 @@
 package io.penstock.controlplane.people.identity;
 
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Secrets;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import jakarta.inject.Singleton;
-import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
+import java.util.Optional;
 
 /** The codes that prove a new address. A person has one at a time. */
 @Singleton
@@ -29,13 +29,15 @@ class EmailCodes {
             """;
 
     private final Tenancy tenancy;
-    private final EntityManager database;
+    private final Sql sql;
     private final Secrets secrets;
     private final Clock clock;
 
-    EmailCodes(Tenancy tenancy, EntityManager database, Secrets secrets, Clock clock) {
+    private record Sent(int count, Instant countEndsAt) {}
+
+    EmailCodes(Tenancy tenancy, Sql sql, Secrets secrets, Clock clock) {
         this.tenancy = tenancy;
-        this.database = database;
+        this.sql = sql;
         this.secrets = secrets;
         this.clock = clock;
     }
@@ -45,16 +47,17 @@ class EmailCodes {
         String code = secrets.code();
         Instant now = clock.instant();
         return tenancy.asUser(who, () -> {
-            Object[] row = (Object[]) database.createNativeQuery(ISSUE)
-                    .setParameter(1, who.userId())
-                    .setParameter(2, secrets.mac(LABEL, signed(who, email, code)))
-                    .setParameter(3, now.plus(LIFE))
-                    .setParameter(4, now.plus(Duration.ofDays(1)))
-                    .setParameter(5, now)
-                    .getSingleResult();
-            if ((Integer) row[0] > MAX_CODES_PER_DAY) {
+            Sent sent = sql.one(
+                    ISSUE,
+                    row -> new Sent(row.getInt(1), Sql.instant(row, 2)),
+                    who.userId(),
+                    secrets.mac(LABEL, signed(who, email, code)),
+                    now.plus(LIFE),
+                    now.plus(Duration.ofDays(1)),
+                    now);
+            if (sent.count() > MAX_CODES_PER_DAY) {
                 long seconds =
-                        Math.max(1, Duration.between(now, (Instant) row[1]).toSeconds());
+                        Math.max(1, Duration.between(now, sent.countEndsAt()).toSeconds());
                 throw ProblemException.of(
                                 ErrorCode.RATE_LIMITED,
                                 "You get " + MAX_CODES_PER_DAY + " codes a day. Try again in "
@@ -67,22 +70,21 @@ class EmailCodes {
 
     /** Counts a try, and fails unless this code was mailed to this address. */
     void require(Principal who, String email, String typed) {
-        List<?> live = tenancy.asUser(
+        Optional<byte[]> live = tenancy.asUser(
                 who,
-                () -> database.createNativeQuery(
-                                "update email_change set tries = tries + 1"
-                                        + " where user_id = ?1 and tries < ?2 and expires_at > ?3 returning code_mac",
-                                byte[].class)
-                        .setParameter(1, who.userId())
-                        .setParameter(2, MAX_TRIES)
-                        .setParameter(3, clock.instant())
-                        .getResultList());
+                () -> sql.first(
+                        "update email_change set tries = tries + 1"
+                                + " where user_id = ?1 and tries < ?2 and expires_at > ?3 returning code_mac",
+                        row -> row.getBytes(1),
+                        who.userId(),
+                        MAX_TRIES,
+                        clock.instant()));
         if (live.isEmpty()) {
             throw ProblemException.of(
                     ErrorCode.STATE_CONFLICT,
                     "The code was used, is too old or was tried too often. Ask for a new one.");
         }
-        if (!secrets.verifies(LABEL, signed(who, email, typed.replaceAll("[\\s\\h-]", "")), (byte[]) live.getFirst())) {
+        if (!secrets.verifies(LABEL, signed(who, email, typed.replaceAll("[\\s\\h-]", "")), live.get())) {
             throw ProblemException.invalidField(
                     ErrorCode.VALIDATION_FAILED, "code", "match", "this is not the code of the newest mail");
         }
@@ -91,10 +93,7 @@ class EmailCodes {
     void spend(Principal who) {
         tenancy.asUser(
                 who,
-                () -> database.createNativeQuery("update email_change set tries = ?2 where user_id = ?1")
-                        .setParameter(1, who.userId())
-                        .setParameter(2, MAX_TRIES)
-                        .executeUpdate());
+                () -> sql.update("update email_change set tries = ?2 where user_id = ?1", who.userId(), MAX_TRIES));
     }
 
     private static String signed(Principal who, String email, String code) {

@@ -1,23 +1,22 @@
 package io.penstock.controlplane.people.identity;
 
 import io.penstock.controlplane.people.identity.PasswordResetResource.PasswordResetDone;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Background;
-import io.penstock.support.web.Etags;
 import io.penstock.controlplane.platform.web.PersistentMacs;
 import io.penstock.controlplane.platform.web.Secrets;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
+import io.penstock.support.web.Etags;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -36,7 +35,7 @@ public class PasswordResets {
     private final Tenancy tenancy;
     private final UserDirectory directory;
     private final PasswordMails mails;
-    private final EntityManager database;
+    private final Sql sql;
     private final Background background;
     private final Secrets secrets;
     private final PersistentMacs macs;
@@ -47,7 +46,7 @@ public class PasswordResets {
             Tenancy tenancy,
             UserDirectory directory,
             PasswordMails mails,
-            EntityManager database,
+            Sql sql,
             Background background,
             Secrets secrets,
             PersistentMacs macs,
@@ -56,7 +55,7 @@ public class PasswordResets {
         this.tenancy = tenancy;
         this.directory = directory;
         this.mails = mails;
-        this.database = database;
+        this.sql = sql;
         this.background = background;
         this.secrets = secrets;
         this.macs = macs;
@@ -89,10 +88,8 @@ public class PasswordResets {
         String mac = addressMac(email.toLowerCase(Locale.ROOT));
         tenancy.holding(
                 mac,
-                () -> database.createNativeQuery("update password_reset set used_at = ?2 where address_mac = ?1")
-                        .setParameter(1, mac)
-                        .setParameter(2, clock.instant())
-                        .executeUpdate());
+                () -> sql.update(
+                        "update password_reset set used_at = ?2 where address_mac = ?1", mac, clock.instant()));
     }
 
     private String addressMac(String email) {
@@ -102,38 +99,32 @@ public class PasswordResets {
     /** False when enough mails went out; nothing is said about that, as nothing is said about unknown addresses. */
     private boolean note(String mac, String hash, String directoryId) {
         Instant now = clock.instant();
-        database.createNativeQuery("select pg_advisory_xact_lock(hashtextextended(?1, 0))", Object.class)
-                .setParameter(1, mac)
-                .getResultList();
+        sql.lock(mac);
         Sent before = sent(mac);
         boolean sameDay = before != null && now.isBefore(before.first().plus(DAY));
         if (before != null && (now.isBefore(before.last().plus(GAP)) || (sameDay && before.count() >= MOST))) {
             return false;
         }
-        database.createNativeQuery("insert into password_reset (address_mac, secret_hash, directory_id, sent_count,"
+        sql.update(
+                "insert into password_reset (address_mac, secret_hash, directory_id, sent_count,"
                         + " first_sent_at, last_sent_at, expires_at) values (?1, ?2, ?3, ?4, ?5, ?6, ?7)"
                         + " on conflict (address_mac) do update set secret_hash = ?2, directory_id = ?3, sent_count = ?4,"
-                        + " first_sent_at = ?5, last_sent_at = ?6, expires_at = ?7, used_at = null")
-                .setParameter(1, mac)
-                .setParameter(2, hash)
-                .setParameter(3, directoryId)
-                .setParameter(4, sameDay ? before.count() + 1 : 1)
-                .setParameter(5, sameDay ? before.first() : now)
-                .setParameter(6, now)
-                .setParameter(7, now.plus(LIFE))
-                .executeUpdate();
+                        + " first_sent_at = ?5, last_sent_at = ?6, expires_at = ?7, used_at = null",
+                mac,
+                hash,
+                directoryId,
+                sameDay ? before.count() + 1 : 1,
+                sameDay ? before.first() : now,
+                now,
+                now.plus(LIFE));
         return true;
     }
 
     private Sent sent(String mac) {
-        List<?> rows = database.createNativeQuery(
-                        "select sent_count, first_sent_at, last_sent_at from password_reset where address_mac = ?1")
-                .setParameter(1, mac)
-                .getResultList();
-        return rows.stream()
-                .map(row -> (Object[]) row)
-                .map(row -> new Sent((Integer) row[0], (Instant) row[1], (Instant) row[2]))
-                .findFirst()
+        return sql.first(
+                        "select sent_count, first_sent_at, last_sent_at from password_reset where address_mac = ?1",
+                        row -> new Sent(row.getInt(1), Sql.instant(row, 2), Sql.instant(row, 3)),
+                        mac)
                 .orElse(null);
     }
 
@@ -159,39 +150,34 @@ public class PasswordResets {
     }
 
     private String live(String hash) {
-        List<?> rows = database.createNativeQuery("select directory_id from password_reset where secret_hash = ?1"
-                        + " and used_at is null and expires_at > ?2")
-                .setParameter(1, hash)
-                .setParameter(2, clock.instant())
-                .getResultList();
-        return rows.stream().map(id -> (String) id).findFirst().orElseThrow(PasswordResets::ended);
+        return sql.first(
+                        "select directory_id from password_reset where secret_hash = ?1"
+                                + " and used_at is null and expires_at > ?2",
+                        Sql.TEXT,
+                        hash,
+                        clock.instant())
+                .orElseThrow(PasswordResets::ended);
     }
 
     private boolean use(String hash) {
-        return database.createNativeQuery(
-                                "update password_reset set used_at = ?2 where secret_hash = ?1 and used_at is null")
-                        .setParameter(1, hash)
-                        .setParameter(2, clock.instant())
-                        .executeUpdate()
+        return sql.update(
+                        "update password_reset set used_at = ?2 where secret_hash = ?1 and used_at is null",
+                        hash,
+                        clock.instant())
                 == 1;
     }
 
     /** In the audit log of every organisation that the person belongs to. Returns the address, empty for who never signed in. */
     private String noted(String sub) {
-        List<?> found = tenancy.asSubject(
+        Optional<Principal> found = tenancy.asSubject(
                 sub,
                 "",
-                () -> database.createNativeQuery(
-                                "select id, email, name from app_user where sub = ?1 and deleted_at is null")
-                        .setParameter(1, sub)
-                        .getResultList());
-        if (found.isEmpty()) {
-            return "";
-        }
-        Object[] row = (Object[]) found.getFirst();
-        Principal who = new Principal((String) row[0], sub, (String) row[1], (String) row[2]);
-        audit.record(who, "member.password_reset");
-        return who.email();
+                () -> sql.first(
+                        "select id, email, name from app_user where sub = ?1 and deleted_at is null",
+                        row -> new Principal(row.getString(1), sub, row.getString(2), row.getString(3)),
+                        sub));
+        found.ifPresent(who -> audit.record(who, "member.password_reset"));
+        return found.map(Principal::email).orElse("");
     }
 
     private static ProblemException ended() {

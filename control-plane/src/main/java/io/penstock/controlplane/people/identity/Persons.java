@@ -4,18 +4,18 @@ import io.penstock.controlplane.people.secondfactor.SecondFactors;
 import io.penstock.controlplane.people.sso.IdentityBroker;
 import io.penstock.controlplane.people.sso.SignInSettings;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.tenants.access.Members;
 import io.penstock.controlplane.tenants.org.Closing;
 import io.penstock.controlplane.tenants.org.Organizations;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +43,7 @@ public class Persons {
     private final SignInSettings signIn;
     private final IdentityBroker broker;
     private final Audit audit;
-    private final EntityManager database;
+    private final Sql sql;
     private final Clock clock;
 
     Persons(
@@ -56,7 +56,7 @@ public class Persons {
             SignInSettings signIn,
             IdentityBroker broker,
             Audit audit,
-            EntityManager database,
+            Sql sql,
             Clock clock) {
         this.tenancy = tenancy;
         this.organizations = organizations;
@@ -67,7 +67,7 @@ public class Persons {
         this.signIn = signIn;
         this.broker = broker;
         this.audit = audit;
-        this.database = database;
+        this.sql = sql;
         this.clock = clock;
     }
 
@@ -125,50 +125,40 @@ public class Persons {
     }
 
     private long accounts(Scope scope) {
-        return ((Number) database.createNativeQuery(
-                                "select count(*) from account where org_id = ?1 and deleted_at is null")
-                        .setParameter(1, scope.orgId())
-                        .getSingleResult())
-                .longValue();
+        return sql.one(
+                "select count(*) from account where org_id = ?1 and deleted_at is null", Sql.LONG, scope.orgId());
     }
 
     private void forget(Principal who) {
         Instant now = clock.instant();
         factors.forget(who);
-        database.createNativeQuery(
-                        "update app_user set email = ?2, name = 'Deleted person', deleted_at = ?3 where id = ?1")
-                .setParameter(1, who.userId())
-                .setParameter(2, who.userId() + "@deleted.invalid")
-                .setParameter(3, now)
-                .executeUpdate();
+        sql.update(
+                "update app_user set email = ?2, name = 'Deleted person', deleted_at = ?3 where id = ?1",
+                who.userId(),
+                who.userId() + "@deleted.invalid",
+                now);
         // Who comes back gets a first organisation again.
-        database.createNativeQuery("delete from bootstrap where user_id = ?1")
-                .setParameter(1, who.userId())
-                .executeUpdate();
-        database.createNativeQuery("insert into person_purge (user_id, sub, purge_at) values (?1, ?2, ?3)"
-                        + " on conflict (user_id) do update set purge_at = excluded.purge_at")
-                .setParameter(1, who.userId())
-                .setParameter(2, who.sub())
-                .setParameter(3, now.plus(GRACE))
-                .executeUpdate();
+        sql.update("delete from bootstrap where user_id = ?1", who.userId());
+        sql.update(
+                "insert into person_purge (user_id, sub, purge_at) values (?1, ?2, ?3)"
+                        + " on conflict (user_id) do update set purge_at = excluded.purge_at",
+                who.userId(),
+                who.sub(),
+                now.plus(GRACE));
     }
 
     /** A sign-up was confirmed for this user of the identity provider: if the person was deleted, it is not any more. */
     public void cameBack(String sub) {
-        List<?> gone = tenancy.asSubject(
+        List<String> gone = tenancy.asSubject(
                 sub,
                 "",
-                () -> database.createNativeQuery("update app_user set deleted_at = null, profile_changed_at = null"
-                                + " where sub = ?1 and deleted_at is not null returning id")
-                        .setParameter(1, sub)
-                        .getResultList());
-        for (Object id : gone) {
-            tenancy.asSubject(
-                    sub,
-                    (String) id,
-                    () -> database.createNativeQuery("delete from person_purge where user_id = ?1")
-                            .setParameter(1, id)
-                            .executeUpdate());
+                () -> sql.list(
+                        "update app_user set deleted_at = null, profile_changed_at = null"
+                                + " where sub = ?1 and deleted_at is not null returning id",
+                        Sql.TEXT,
+                        sub));
+        for (String id : gone) {
+            tenancy.asSubject(sub, id, () -> sql.update("delete from person_purge where user_id = ?1", id));
         }
     }
 
@@ -179,13 +169,9 @@ public class Persons {
             try {
                 directory.delete(due.sub());
                 tenancy.asSubject(due.sub(), due.userId(), () -> {
-                    database.createNativeQuery("delete from person_purge where user_id = ?1")
-                            .setParameter(1, due.userId())
-                            .executeUpdate();
-                    return database.createNativeQuery("update app_user set sub = ?2 where id = ?1")
-                            .setParameter(1, due.userId())
-                            .setParameter(2, "deleted:" + due.userId())
-                            .executeUpdate();
+                    sql.update("delete from person_purge where user_id = ?1", due.userId());
+                    return sql.update(
+                            "update app_user set sub = ?2 where id = ?1", due.userId(), "deleted:" + due.userId());
                 });
             } catch (RuntimeException failed) {
                 LOG.warnf(
@@ -195,14 +181,10 @@ public class Persons {
     }
 
     private List<Due> due() {
-        List<?> rows = database.createNativeQuery(
-                        "select user_id, sub from person_purge where purge_at <= ?1 order by purge_at")
-                .setParameter(1, clock.instant())
-                .setMaxResults(BATCH)
-                .getResultList();
-        return rows.stream()
-                .map(row -> (Object[]) row)
-                .map(row -> new Due((String) row[0], (String) row[1]))
-                .toList();
+        return sql.list(
+                "select user_id, sub from person_purge where purge_at <= ?1 order by purge_at limit ?2",
+                row -> new Due(row.getString(1), row.getString(2)),
+                clock.instant(),
+                BATCH);
     }
 }

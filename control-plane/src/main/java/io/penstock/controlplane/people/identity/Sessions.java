@@ -3,17 +3,16 @@ package io.penstock.controlplane.people.identity;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
-import io.penstock.support.web.Etags;
 import io.penstock.controlplane.platform.web.Secrets;
+import io.penstock.support.sql.Sql;
+import io.penstock.support.web.Etags;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
@@ -27,7 +26,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
  */
 @ApplicationScoped
 public class Sessions {
-    private final EntityManager database;
+    private final Sql sql;
     private final Tenancy tenancy;
     private final Secrets secrets;
     private final ObjectMapper json;
@@ -35,13 +34,13 @@ public class Sessions {
     private final Duration absolute;
 
     Sessions(
-            EntityManager database,
+            Sql sql,
             Tenancy tenancy,
             Secrets secrets,
             ObjectMapper json,
             Clock clock,
             @ConfigProperty(name = "penstock.session.absolute", defaultValue = "24h") Duration absolute) {
-        this.database = database;
+        this.sql = sql;
         this.tenancy = tenancy;
         this.secrets = secrets;
         this.json = json;
@@ -57,13 +56,12 @@ public class Sessions {
         String id = secrets.token(32);
         byte[] hash = hash(id);
         byte[] sealed = seal(hash, tokens);
-        tenancy.anonymous(() -> database.createNativeQuery(
-                        "insert into login_session (id_hash, tokens, created_at, expires_at) values (?1, ?2, ?3, ?4)")
-                .setParameter(1, hash)
-                .setParameter(2, sealed)
-                .setParameter(3, clock.instant())
-                .setParameter(4, clock.instant().plus(absolute))
-                .executeUpdate());
+        tenancy.anonymous(() -> sql.update(
+                "insert into login_session (id_hash, tokens, created_at, expires_at) values (?1, ?2, ?3, ?4)",
+                hash,
+                sealed,
+                clock.instant(),
+                clock.instant().plus(absolute)));
         return id;
     }
 
@@ -71,33 +69,26 @@ public class Sessions {
     void renew(String id, Tokens tokens) {
         byte[] hash = hash(id);
         byte[] sealed = seal(hash, tokens);
-        tenancy.anonymous(() -> database.createNativeQuery("update login_session set tokens = ?2 where id_hash = ?1")
-                .setParameter(1, hash)
-                .setParameter(2, sealed)
-                .executeUpdate());
+        tenancy.anonymous(() -> sql.update("update login_session set tokens = ?2 where id_hash = ?1", hash, sealed));
     }
 
     Optional<Tokens> find(String id) {
         byte[] hash = hash(id);
-        List<?> found = tenancy.anonymous(() -> database.createNativeQuery(
-                        "select tokens from login_session where id_hash = ?1 and expires_at > ?2", byte[].class)
-                .setParameter(1, hash)
-                .setParameter(2, clock.instant())
-                .getResultList());
-        return found.isEmpty() ? Optional.empty() : Optional.of(unseal(hash, (byte[]) found.getFirst()));
+        return tenancy.anonymous(() -> sql.first(
+                        "select tokens from login_session where id_hash = ?1 and expires_at > ?2",
+                        row -> row.getBytes(1),
+                        hash,
+                        clock.instant()))
+                .map(tokens -> unseal(hash, tokens));
     }
 
     void end(String id) {
-        tenancy.anonymous(() -> database.createNativeQuery("delete from login_session where id_hash = ?1")
-                .setParameter(1, hash(id))
-                .executeUpdate());
+        tenancy.anonymous(() -> sql.update("delete from login_session where id_hash = ?1", hash(id)));
     }
 
     @Scheduled(every = "10m", delayed = "1m")
     void forgetExpired() {
-        tenancy.anonymous(() -> database.createNativeQuery("delete from login_session where expires_at < ?1")
-                .setParameter(1, clock.instant())
-                .executeUpdate());
+        tenancy.anonymous(() -> sql.update("delete from login_session where expires_at < ?1", clock.instant()));
     }
 
     private byte[] seal(byte[] hash, Tokens tokens) {

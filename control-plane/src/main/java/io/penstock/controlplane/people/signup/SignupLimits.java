@@ -1,14 +1,14 @@
 package io.penstock.controlplane.people.signup;
 
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.PersistentMacs;
 import io.penstock.support.mail.Mailboxes;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import jakarta.ws.rs.core.HttpHeaders;
 import java.net.InetAddress;
 import java.time.Clock;
@@ -32,22 +32,24 @@ class SignupLimits {
     private static final int IPV6_PREFIX_BYTES = 6;
 
     private final Tenancy tenancy;
-    private final EntityManager database;
+    private final Sql sql;
     private final PersistentMacs macs;
     private final Clock clock;
     private final long perAddress;
     private final long perNetwork;
 
+    private record Counted(long count, Instant endsAt) {}
+
     SignupLimits(
             Tenancy tenancy,
-            EntityManager database,
+            Sql sql,
             PersistentMacs macs,
             Clock clock,
             @ConfigProperty(name = "penstock.signup.per-address", defaultValue = "5") int perAddress,
             @ConfigProperty(name = "penstock.signup.per-network", defaultValue = "50") int perNetwork,
             @ConfigProperty(name = "penstock.rate-limit.factor", defaultValue = "1") double factor) {
         this.tenancy = tenancy;
-        this.database = database;
+        this.sql = sql;
         this.macs = macs;
         this.clock = clock;
         this.perAddress = (long) Math.ceil(perAddress * factor);
@@ -64,17 +66,17 @@ class SignupLimits {
         String key = kind + ":" + HexFormat.of().formatHex(macs.mac(PersistentMacs.Purpose.SIGNUP_COUNT, value));
         Instant now = clock.instant();
         tenancy.present(key);
-        Object[] row = (Object[]) database.createNativeQuery(
-                        "insert into signup_count as c (key, count, ends_at) values (?1, 1, ?3) on conflict (key) do update"
-                                + " set count = case when c.ends_at <= ?2 then 1 else c.count + 1 end,"
-                                + " ends_at = case when c.ends_at <= ?2 then excluded.ends_at else c.ends_at end"
-                                + " returning count, ends_at")
-                .setParameter(1, key)
-                .setParameter(2, now)
-                .setParameter(3, now.plus(WINDOW))
-                .getSingleResult();
-        if (((Number) row[0]).longValue() > most) {
-            long seconds = Math.max(1, Duration.between(now, (Instant) row[1]).toSeconds());
+        Counted counted = sql.one(
+                "insert into signup_count as c (key, count, ends_at) values (?1, 1, ?3) on conflict (key) do update"
+                        + " set count = case when c.ends_at <= ?2 then 1 else c.count + 1 end,"
+                        + " ends_at = case when c.ends_at <= ?2 then excluded.ends_at else c.ends_at end"
+                        + " returning count, ends_at",
+                row -> new Counted(row.getLong(1), Sql.instant(row, 2)),
+                key,
+                now,
+                now.plus(WINDOW));
+        if (counted.count() > most) {
+            long seconds = Math.max(1, Duration.between(now, counted.endsAt()).toSeconds());
             throw ProblemException.of(
                             ErrorCode.RATE_LIMITED,
                             "There were too many sign-ups " + whose + ". Try again in " + Math.ceilDiv(seconds, 3600)
@@ -98,8 +100,6 @@ class SignupLimits {
     @Scheduled(every = "1h", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
     @RunOnVirtualThread
     void removeEnded() {
-        tenancy.worker(() -> database.createNativeQuery("delete from signup_count where ends_at <= ?1")
-                .setParameter(1, clock.instant())
-                .executeUpdate());
+        tenancy.worker(() -> sql.update("delete from signup_count where ends_at <= ?1", clock.instant()));
     }
 }

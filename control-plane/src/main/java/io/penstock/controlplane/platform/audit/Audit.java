@@ -7,33 +7,28 @@ import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.platform.web.RequestInfo;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.context.ContextNotActiveException;
 import jakarta.enterprise.inject.IllegalProductException;
-import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /** Writes audit events in the transaction of the change, so that there is never one without the other. */
 @ApplicationScoped
 public class Audit {
-    private final EntityManager database;
+    private final Sql sql;
     private final AuditRepository events;
     private final RequestInfo request;
     private final ObjectMapper json;
     private final Ids ids;
     private final Clock clock;
 
-    Audit(
-            EntityManager database,
-            AuditRepository events,
-            RequestInfo request,
-            ObjectMapper json,
-            Ids ids,
-            Clock clock) {
-        this.database = database;
+    private record Link(long seq, String hash) {}
+
+    Audit(Sql sql, AuditRepository events, RequestInfo request, ObjectMapper json, Ids ids, Clock clock) {
+        this.sql = sql;
         this.events = events;
         this.request = request;
         this.json = json;
@@ -123,20 +118,18 @@ public class Audit {
 
     /** One writer of an organisation's chain at a time; the lock ends with the transaction. */
     private void lock(String orgId) {
-        database.createNativeQuery("select pg_advisory_xact_lock(hashtextextended('audit:' || ?1, 0))", Object.class)
-                .setParameter(1, orgId)
-                .getResultList();
+        sql.lock("audit:" + orgId);
     }
 
     private void append(AuditEntity event) {
         lock(event.orgId);
-        List<?> last = database.createNativeQuery(
-                        "select seq, hash from audit_event where org_id = ?1 order by seq desc limit 1")
-                .setParameter(1, event.orgId)
-                .getResultList();
-        Object[] previous = last.isEmpty() ? new Object[] {0L, AuditChain.GENESIS} : (Object[]) last.getFirst();
-        event.seq = ((Number) previous[0]).longValue() + 1;
-        event.hash = AuditChain.hash((String) previous[1], event);
+        Link last = sql.first(
+                        "select seq, hash from audit_event where org_id = ?1 order by seq desc limit 1",
+                        row -> new Link(row.getLong(1), row.getString(2)),
+                        event.orgId)
+                .orElse(new Link(0, AuditChain.GENESIS));
+        event.seq = last.seq() + 1;
+        event.hash = AuditChain.hash(last.hash(), event);
         events.persistAndFlush(event);
     }
 

@@ -2,12 +2,13 @@ package io.penstock.controlplane.platform.task;
 
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.support.job.Backoff;
+import io.penstock.support.sql.Sql;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Any;
 import jakarta.enterprise.inject.Instance;
-import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,15 +23,15 @@ public class DueTasks {
     /** A task taken by a process that died comes back after this time. */
     private static final Duration LEASE = Duration.ofMinutes(5);
 
-    private static final Duration LONGEST_WAIT = Duration.ofMinutes(30);
+    private static final Backoff RETRY = new Backoff(Duration.ofSeconds(2), Duration.ofMinutes(30));
 
-    private final EntityManager database;
+    private final Sql sql;
     private final Tenancy tenancy;
     private final Instance<DueHandler> handlers;
     private final Clock clock;
 
-    DueTasks(EntityManager database, Tenancy tenancy, @Any Instance<DueHandler> handlers, Clock clock) {
-        this.database = database;
+    DueTasks(Sql sql, Tenancy tenancy, @Any Instance<DueHandler> handlers, Clock clock) {
+        this.sql = sql;
         this.tenancy = tenancy;
         this.handlers = handlers;
         this.clock = clock;
@@ -41,23 +42,20 @@ public class DueTasks {
 
     /** In the transaction of the change. */
     public void add(Scope scope, String kind, String ref, String accountId, Instant dueAt) {
-        database.createNativeQuery("insert into due_task (kind, ref, org_id, account_id, attempts, due_at)"
+        sql.update(
+                "insert into due_task (kind, ref, org_id, account_id, attempts, due_at)"
                         + " values (?1, ?2, ?3, ?4, 0, ?5)"
-                        + " on conflict (kind, ref) do update set attempts = 0, due_at = excluded.due_at")
-                .setParameter(1, kind)
-                .setParameter(2, ref)
-                .setParameter(3, scope.orgId())
-                .setParameter(4, accountId)
-                .setParameter(5, dueAt)
-                .executeUpdate();
+                        + " on conflict (kind, ref) do update set attempts = 0, due_at = excluded.due_at",
+                kind,
+                ref,
+                scope.orgId(),
+                accountId,
+                dueAt);
     }
 
     /** In the transaction of the change. */
     public void remove(String kind, String ref) {
-        database.createNativeQuery("delete from due_task where kind = ?1 and ref = ?2")
-                .setParameter(1, kind)
-                .setParameter(2, ref)
-                .executeUpdate();
+        sql.update("delete from due_task where kind = ?1 and ref = ?2", kind, ref);
     }
 
     @Scheduled(every = "${penstock.due-tasks.every:1s}", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
@@ -77,41 +75,30 @@ public class DueTasks {
                     .orElseThrow(() -> new IllegalStateException("nobody handles " + task.kind()))
                     .run(task);
             // A task that was added again meanwhile has another due time, and stays.
-            tenancy.worker(() -> database.createNativeQuery(
-                            "delete from due_task where kind = ?1 and ref = ?2 and due_at = ?3")
-                    .setParameter(1, task.kind())
-                    .setParameter(2, task.ref())
-                    .setParameter(3, lease)
-                    .executeUpdate());
+            tenancy.worker(() -> sql.update(
+                    "delete from due_task where kind = ?1 and ref = ?2 and due_at = ?3",
+                    task.kind(),
+                    task.ref(),
+                    lease));
         } catch (RuntimeException failed) {
             LOG.warnf("%s of %s failed and is tried again: %s", task.kind(), task.ref(), failed.toString());
-            Duration wait = Duration.ofSeconds(2L << Math.min(10, task.attempts()));
-            Instant again = clock.instant().plus(wait.compareTo(LONGEST_WAIT) > 0 ? LONGEST_WAIT : wait);
-            tenancy.worker(() -> database.createNativeQuery(
-                            "update due_task set attempts = attempts + 1, due_at = ?3 where kind = ?1 and ref = ?2")
-                    .setParameter(1, task.kind())
-                    .setParameter(2, task.ref())
-                    .setParameter(3, again)
-                    .executeUpdate());
+            Instant again = clock.instant().plus(RETRY.pause(task.attempts()));
+            tenancy.worker(() -> sql.update(
+                    "update due_task set attempts = attempts + 1, due_at = ?3 where kind = ?1 and ref = ?2",
+                    task.kind(),
+                    task.ref(),
+                    again));
         }
     }
 
     private List<Task> take(Instant lease) {
-        List<?> rows = database.createNativeQuery("update due_task set due_at = ?2 where (kind, ref) in"
+        return sql.list(
+                "update due_task set due_at = ?2 where (kind, ref) in"
                         + " (select kind, ref from due_task where due_at <= ?1 order by due_at limit ?3 for update skip locked)"
-                        + " returning kind, ref, org_id, account_id, attempts")
-                .setParameter(1, clock.instant())
-                .setParameter(2, lease)
-                .setParameter(3, BATCH)
-                .getResultList();
-        return rows.stream()
-                .map(row -> (Object[]) row)
-                .map(row -> new Task(
-                        (String) row[0],
-                        (String) row[1],
-                        (String) row[2],
-                        (String) row[3],
-                        ((Number) row[4]).intValue()))
-                .toList();
+                        + " returning kind, ref, org_id, account_id, attempts",
+                row -> new Task(row.getString(1), row.getString(2), row.getString(3), row.getString(4), row.getInt(5)),
+                clock.instant(),
+                lease,
+                BATCH);
     }
 }

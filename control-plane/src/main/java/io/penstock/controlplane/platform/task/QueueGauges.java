@@ -3,8 +3,8 @@ package io.penstock.controlplane.platform.task;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.support.observe.GaugeSource;
 import io.penstock.support.observe.Gauges;
+import io.penstock.support.sql.Sql;
 import jakarta.inject.Singleton;
-import jakarta.persistence.EntityManager;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -34,16 +34,15 @@ class QueueGauges implements GaugeSource {
 
     private final List<Queue> queues;
     private final Tenancy tenancy;
-    private final EntityManager database;
+    private final Sql sql;
 
-    QueueGauges(
-            Tenancy tenancy,
-            EntityManager database,
-            @ConfigProperty(name = "penstock.billing.url") Optional<String> billing) {
+    private record Backlog(String queue, long items, long failing, double delaySeconds) {}
+
+    QueueGauges(Tenancy tenancy, Sql sql, @ConfigProperty(name = "penstock.billing.url") Optional<String> billing) {
         this.queues = Stream.concat(QUEUES.stream(), billing.map(_ -> DIRECTORY).stream())
                 .toList();
         this.tenancy = tenancy;
-        this.database = database;
+        this.sql = sql;
     }
 
     @Override
@@ -53,13 +52,11 @@ class QueueGauges implements GaugeSource {
 
     @Override
     public void read(Gauges gauges) {
-        List<Object[]> rows = tenancy.worker(() -> queues.stream()
-                .map(queue ->
-                        (Object[]) database.createNativeQuery(queue.query()).getSingleResult())
+        List<Backlog> rows = tenancy.worker(() -> queues.stream()
+                .map(queue -> sql.one(
+                        queue.query(),
+                        row -> new Backlog(queue.name(), row.getLong(1), row.getLong(2), row.getDouble(3))))
                 .toList());
-        for (int i = 0; i < rows.size(); i++) {
-            Object[] row = rows.get(i);
-            gauges.queue(queues.get(i).name(), (Number) row[0], (Number) row[1], (Number) row[2]);
-        }
+        rows.forEach(row -> gauges.queue(row.queue(), row.items(), row.failing(), row.delaySeconds()));
     }
 }

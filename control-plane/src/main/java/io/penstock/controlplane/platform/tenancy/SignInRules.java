@@ -2,6 +2,9 @@ package io.penstock.controlplane.platform.tenancy;
 
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
@@ -26,8 +29,12 @@ public record SignInRules(String orgId, Instant ssoSince, boolean requireSso, bo
         }
     }
 
-    public static SignInRules of(String orgId, Object[] row, int first) {
-        return new SignInRules(orgId, (Instant) row[first], (Boolean) row[first + 1], (Boolean) row[first + 2]);
+    public static SignInRules of(String orgId, ResultSet row) throws SQLException {
+        return new SignInRules(
+                orgId,
+                Sql.instant(row, "sso_since"),
+                row.getBoolean("require_sso"),
+                row.getBoolean("require_second_factor"));
     }
 
     /** A tenant controls its provider and can sign anybody in through it, so such a session sees no other organisation. */

@@ -1,17 +1,15 @@
 package io.penstock.controlplane.platform.tenancy;
 
 import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
-import java.sql.PreparedStatement;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.hibernate.Session;
 
 /**
  * The only way to a transaction. Its first statement names the person and the organisation for row-level security, for this
@@ -27,10 +25,12 @@ public class Tenancy {
 
     private static final Rights OWNER = Rights.of(List.of(new Rights.Given(Role.OWNER, null)));
 
-    private final EntityManager database;
+    private final Sql sql;
 
-    Tenancy(EntityManager database) {
-        this.database = database;
+    private record Located(String projectId, String role, String roleProjectId, SignInRules rules) {}
+
+    Tenancy(Sql sql) {
+        this.sql = sql;
     }
 
     /** Before sign-in, and for tables that no organisation owns. No tenant's row is visible. */
@@ -90,32 +90,32 @@ public class Tenancy {
 
     /** One query: where the object is, and each role of `who` there. Without any role one row without a role comes. */
     private Scope find(Principal who, String id) {
-        List<?> found = database.createNativeQuery(
-                        "select r.org_id, r.project_id, a.role, a.project_id as role_project, " + SignInRules.COLUMNS
-                                + " from resource_locator r join organization o on o.id = r.org_id"
-                                + " left join role_assignment a on a.org_id = r.org_id and a.principal_id = ?2"
-                                + " where r.id = ?1 and (exists (select from membership m"
-                                + " where m.org_id = r.org_id and m.user_id = ?2) or exists (select from"
-                                + " service_account s where s.org_id = r.org_id and s.id = ?2 and not s.disabled))")
-                .setParameter(1, id)
-                .setParameter(2, who.userId())
-                .getResultList();
+        List<Located> found = sql.list(
+                "select r.org_id, r.project_id, a.role, a.project_id as role_project, " + SignInRules.COLUMNS
+                        + " from resource_locator r join organization o on o.id = r.org_id"
+                        + " left join role_assignment a on a.org_id = r.org_id and a.principal_id = ?2"
+                        + " where r.id = ?1 and (exists (select from membership m"
+                        + " where m.org_id = r.org_id and m.user_id = ?2) or exists (select from"
+                        + " service_account s where s.org_id = r.org_id and s.id = ?2 and not s.disabled))",
+                row -> new Located(
+                        row.getString(2), row.getString(3), row.getString(4), SignInRules.of(row.getString(1), row)),
+                id,
+                who.userId());
         if (found.isEmpty()) {
             throw ProblemException.notFound();
         }
-        String orgId = (String) ((Object[]) found.getFirst())[0];
-        String projectId = (String) ((Object[]) found.getFirst())[1];
+        SignInRules rules = found.getFirst().rules();
+        String orgId = rules.orgId();
+        String projectId = found.getFirst().projectId();
         if (who.token() != null && !who.token().orgId().equals(orgId)) {
             throw ProblemException.notFound();
         }
         List<Rights.Given> given = found.stream()
-                .map(row -> (Object[]) row)
-                .filter(row -> row[2] != null)
-                .map(row -> new Rights.Given(Role.of((String) row[2]), (String) row[3]))
+                .filter(row -> row.role() != null)
+                .map(row -> new Rights.Given(Role.of(row.role()), row.roleProjectId()))
                 .toList();
         Rights rights = Rights.of(given);
-        SignInRules.of(orgId, (Object[]) found.getFirst(), 4)
-                .admit(who.signIn(), rights.organizationRole() == Role.OWNER);
+        rules.admit(who.signIn(), rights.organizationRole() == Role.OWNER);
         return new Scope(orgId, projectId, who, rights.limitedTo(who.token()));
     }
 
@@ -146,7 +146,7 @@ public class Tenancy {
         for (int attempt = 1; ; attempt++) {
             try {
                 return QuarkusTransaction.requiringNew().call(() -> {
-                    execute(
+                    sql.execute(
                             "select set_config('app.org_id', ?, true), set_config('app.user_id', ?, true),"
                                     + " set_config('app.user_sub', ?, true), set_config('app.worker', ?, true)",
                             orgId,
@@ -166,20 +166,7 @@ public class Tenancy {
     }
 
     private void set(String name, String value) {
-        // Pending changes are written under the settings with which they were made.
-        database.flush();
-        execute("select set_config(?, ?, true)", name, value);
-    }
-
-    /** Uses plain JDBC, because every transaction comes here and a Hibernate query costs much more CPU. */
-    private void execute(String sql, String... values) {
-        database.unwrap(Session.class).doWork(connection -> {
-            try (PreparedStatement statement = connection.prepareStatement(sql)) {
-                for (int i = 0; i < values.length; i++) {
-                    statement.setString(i + 1, values[i]);
-                }
-                statement.execute();
-            }
-        });
+        // Sql flushes first, so pending changes are written under the settings with which they were made.
+        sql.execute("select set_config(?, ?, true)", name, value);
     }
 }

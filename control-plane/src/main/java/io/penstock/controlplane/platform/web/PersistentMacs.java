@@ -1,9 +1,9 @@
 package io.penstock.controlplane.platform.web;
 
 import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.support.sql.Sql;
 import io.quarkus.runtime.Startup;
 import jakarta.inject.Singleton;
-import jakarta.persistence.EntityManager;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Arrays;
@@ -23,7 +23,7 @@ public final class PersistentMacs {
     private static final String SEAL = "lasting-key";
 
     private final Secrets secrets;
-    private final EntityManager database;
+    private final Sql sql;
     private final Map<Purpose, byte[]> keys;
 
     /** Stored rows depend on each label. */
@@ -40,9 +40,11 @@ public final class PersistentMacs {
         }
     }
 
-    PersistentMacs(Secrets secrets, Tenancy tenancy, EntityManager database) {
+    private record Stored(long id, byte[] sealed) {}
+
+    PersistentMacs(Secrets secrets, Tenancy tenancy, Sql sql) {
         this.secrets = secrets;
-        this.database = database;
+        this.sql = sql;
         this.keys = tenancy.worker(() -> Arrays.stream(Purpose.values())
                 .collect(Collectors.toUnmodifiableMap(purpose -> purpose, purpose -> load(purpose.label))));
     }
@@ -54,18 +56,17 @@ public final class PersistentMacs {
     /** A row that does not open stays, so a start with a wrong secret destroys nothing. */
     private byte[] load(String label) {
         byte[] owner = label.getBytes(StandardCharsets.UTF_8);
-        List<?> rows = database.createNativeQuery(
-                        "select id, sealed from lasting_key where label = ?1 order by id for update")
-                .setParameter(1, label)
-                .getResultList();
-        for (Object found : rows) {
-            Object[] row = (Object[]) found;
+        List<Stored> rows = sql.list(
+                "select id, sealed from lasting_key where label = ?1 order by id for update",
+                row -> new Stored(row.getLong(1), row.getBytes(2)),
+                label);
+        for (Stored row : rows) {
             try {
-                byte[] key = secrets.unseal(SEAL, owner, (byte[]) row[1]);
-                secrets.resealed(SEAL, owner, (byte[]) row[1]).ifPresent(again -> replace(row[0], again));
+                byte[] key = secrets.unseal(SEAL, owner, row.sealed());
+                secrets.resealed(SEAL, owner, row.sealed()).ifPresent(again -> replace(row.id(), again));
                 return key;
             } catch (GeneralSecurityException otherSecret) {
-                LOG.debugf("stored key %s is sealed under another secret", row[0]);
+                LOG.debugf("stored key %s is sealed under another secret", row.id());
             }
         }
         if (!rows.isEmpty()) {
@@ -74,17 +75,11 @@ public final class PersistentMacs {
                     Secrets.SECRET, label, Secrets.ALTERNATE);
         }
         byte[] key = secrets.key(label);
-        database.createNativeQuery("insert into lasting_key (label, sealed) values (?1, ?2)")
-                .setParameter(1, label)
-                .setParameter(2, secrets.seal(SEAL, owner, key))
-                .executeUpdate();
+        sql.update("insert into lasting_key (label, sealed) values (?1, ?2)", label, secrets.seal(SEAL, owner, key));
         return key;
     }
 
-    private void replace(Object id, byte[] sealed) {
-        database.createNativeQuery("update lasting_key set sealed = ?2 where id = ?1")
-                .setParameter(1, id)
-                .setParameter(2, sealed)
-                .executeUpdate();
+    private void replace(long id, byte[] sealed) {
+        sql.update("update lasting_key set sealed = ?2 where id = ?1", id, sealed);
     }
 }

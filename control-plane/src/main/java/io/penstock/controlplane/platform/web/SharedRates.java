@@ -1,12 +1,12 @@
 package io.penstock.controlplane.platform.web;
 
 import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.support.sql.Sql;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import jakarta.inject.Singleton;
-import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -44,14 +44,14 @@ class SharedRates {
 
     private final RateLimits limits;
     private final Tenancy tenancy;
-    private final EntityManager database;
+    private final Sql sql;
     private final Clock clock;
     private final AtomicBoolean failing = new AtomicBoolean();
 
-    SharedRates(RateLimits limits, Tenancy tenancy, EntityManager database, Clock clock) {
+    SharedRates(RateLimits limits, Tenancy tenancy, Sql sql, Clock clock) {
         this.limits = limits;
         this.tenancy = tenancy;
-        this.database = database;
+        this.sql = sql;
         this.clock = clock;
     }
 
@@ -84,7 +84,7 @@ class SharedRates {
 
     private void add(List<RateLimits.Use> uses) {
         if (!uses.isEmpty()) {
-            database.createNativeQuery(ADD).setParameter(1, json(uses)).executeUpdate();
+            sql.update(ADD, json(uses));
         }
     }
 
@@ -105,26 +105,21 @@ class SharedRates {
     /** A full bucket's row stays a little, because other processes may still report calls from before it was full. */
     private void removeFull() {
         // A join would be quadratic whenever the statistics say that the table is empty.
-        database.createNativeQuery("delete from rate_bucket where ctid = any(array(select ctid"
-                        + " from rate_bucket where full_at < now() - interval '10 seconds' for update skip locked))")
-                .executeUpdate();
+        sql.update("delete from rate_bucket where ctid = any(array(select ctid"
+                + " from rate_bucket where full_at < now() - interval '10 seconds' for update skip locked))");
     }
 
     /** Leaves out kinds that only another release knows. */
     private Map<RateLimits.Key, Double> secondsUntilFull() {
-        List<?> rows = database.createNativeQuery(
-                        "select caller, kind, cast(extract(epoch from full_at - statement_timestamp()) as float8)"
-                                + " from rate_bucket where full_at > statement_timestamp() and kind in (?1)"
-                                + " order by full_at desc limit ?2")
-                .setParameter(
-                        1,
-                        Arrays.stream(RateLimits.Kind.values()).map(Enum::name).toList())
-                .setParameter(2, BATCH)
-                .getResultList();
-        return rows.stream()
-                .map(Object[].class::cast)
-                .collect(Collectors.toMap(
-                        row -> new RateLimits.Key((String) row[0], RateLimits.Kind.valueOf((String) row[1])),
-                        row -> ((Number) row[2]).doubleValue()));
+        List<Map.Entry<RateLimits.Key, Double>> rows = sql.list(
+                "select caller, kind, cast(extract(epoch from full_at - statement_timestamp()) as float8)"
+                        + " from rate_bucket where full_at > statement_timestamp() and kind = any (?1)"
+                        + " order by full_at desc limit ?2",
+                row -> Map.entry(
+                        new RateLimits.Key(row.getString(1), RateLimits.Kind.valueOf(row.getString(2))),
+                        row.getDouble(3)),
+                Arrays.stream(RateLimits.Kind.values()).map(Enum::name).toList(),
+                BATCH);
+        return rows.stream().collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 }

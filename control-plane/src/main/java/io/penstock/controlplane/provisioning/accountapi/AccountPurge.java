@@ -4,8 +4,6 @@ import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.broker.Broker;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.task.DueHandler;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
@@ -14,8 +12,10 @@ import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.project.ProjectEntity;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ public class AccountPurge implements DueHandler {
             "signing_key_group");
 
     private final Tenancy tenancy;
-    private final EntityManager database;
+    private final Sql sql;
     private final AccountRepository accounts;
     private final ProjectRepository projects;
     private final JetStream jetStream;
@@ -50,7 +50,7 @@ public class AccountPurge implements DueHandler {
 
     AccountPurge(
             Tenancy tenancy,
-            EntityManager database,
+            Sql sql,
             AccountRepository accounts,
             ProjectRepository projects,
             JetStream jetStream,
@@ -59,7 +59,7 @@ public class AccountPurge implements DueHandler {
             Ids ids,
             Clock clock) {
         this.tenancy = tenancy;
-        this.database = database;
+        this.sql = sql;
         this.accounts = accounts;
         this.projects = projects;
         this.jetStream = jetStream;
@@ -114,27 +114,23 @@ public class AccountPurge implements DueHandler {
         tenancy.runAs(orgId, scope -> {
             AccountEntity row = accounts.any(scope, id);
             String projectId = row.projectId;
-            execute("delete from stream_record where account_id = ?1", id);
-            execute("delete from sync_task where account_id = ?1", id);
+            sql.update("delete from stream_record where account_id = ?1", id);
+            sql.update("delete from sync_task where account_id = ?1", id);
             for (String table : LOCATED) {
-                execute(
+                sql.update(
                         "delete from resource_locator where id in (select id from " + table + " where account_id = ?1)",
                         id);
-                execute("delete from " + table + " where account_id = ?1", id);
+                sql.update("delete from " + table + " where account_id = ?1", id);
             }
-            execute("delete from resource_locator where id = ?1", id);
-            execute("delete from account where id = ?1", id);
+            sql.update("delete from resource_locator where id = ?1", id);
+            sql.update("delete from account where id = ?1", id);
             audit.success(scope, "account.purged", "/v1/accounts/" + id, Map.of("name", row.name));
             ProjectEntity project = projects.findById(projectId);
             if (project != null && project.deletedAt != null && accounts.count("projectId", projectId) == 0) {
-                execute("delete from resource_locator where id = ?1", projectId);
+                sql.update("delete from resource_locator where id = ?1", projectId);
                 projects.delete(project);
             }
             return null;
         });
-    }
-
-    private void execute(String statement, String id) {
-        database.createNativeQuery(statement).setParameter(1, id).executeUpdate();
     }
 }

@@ -1,10 +1,11 @@
 package io.penstock.controlplane.provisioning.credential;
 
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.TenantRepository;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.LockModeType;
+import jakarta.persistence.Tuple;
 import java.util.Collection;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -37,10 +38,10 @@ public class UserRepository extends TenantRepository<UserEntity> {
         return getEntityManager()
                 .createQuery(
                         "select groupId, count(*) from UserEntity where groupId in ?1 and deletedAt is null group by groupId",
-                        Object[].class)
+                        Tuple.class)
                 .setParameter(1, groupIds)
                 .getResultList()
                 .stream()
-                .collect(Collectors.toMap(row -> (String) row[0], row -> (Long) row[1]));
+                .collect(Collectors.toMap(row -> row.get(0, String.class), row -> row.get(1, Long.class)));
     }
 }

@@ -1,10 +1,11 @@
 package io.penstock.controlplane.provisioning.sharing;
 
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.TenantRepository;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.tenants.account.AccountEntity;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.persistence.Tuple;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -60,11 +61,11 @@ public class ShareRepository extends TenantRepository<ShareEntity> {
         return getEntityManager()
                 .createQuery(
                         "select exportId, count(*) from ShareEntity where exportId in ?1 and state <> 'revoked' group by exportId",
-                        Object[].class)
+                        Tuple.class)
                 .setParameter(1, exportIds)
                 .getResultList()
                 .stream()
-                .collect(Collectors.toMap(row -> (String) row[0], row -> (Long) row[1]));
+                .collect(Collectors.toMap(row -> row.get(0, String.class), row -> row.get(1, Long.class)));
     }
 
     /** The last second at which this export was taken back from the target, 0 for never. */

@@ -1,8 +1,9 @@
 package io.penstock.controlplane.recovery.snapshot;
 
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.streams.stream.StreamKind;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.LockModeType;
@@ -14,9 +15,11 @@ import java.util.Optional;
 @ApplicationScoped
 class SnapshotRows {
     private final EntityManager database;
+    private final Sql sql;
 
-    SnapshotRows(EntityManager database) {
+    SnapshotRows(EntityManager database, Sql sql) {
         this.database = database;
+        this.sql = sql;
     }
 
     /** Oldest first, without those that are being deleted. */
@@ -48,9 +51,7 @@ class SnapshotRows {
 
     /** Serialises what counts an organisation's snapshots or leases. Take it before any row. */
     void lockOrganization(Scope scope) {
-        database.createNativeQuery("select cast(pg_advisory_xact_lock(hashtextextended(?1, 0)) as text)")
-                .setParameter(1, "snapshots " + scope.orgId())
-                .getSingleResult();
+        sql.lock("snapshots " + scope.orgId());
     }
 
     boolean anyLeased(Scope scope, Instant now) {

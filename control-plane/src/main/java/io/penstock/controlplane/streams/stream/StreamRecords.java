@@ -2,9 +2,10 @@ package io.penstock.controlplane.streams.stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
-import java.time.Instant;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,16 +19,15 @@ public class StreamRecords {
     private static final String COLUMNS =
             "account_id, name, created, deletion_protection, saved, messages, bytes, deleted_at, purge_at";
 
-    private final EntityManager database;
+    private final Sql sql;
 
-    StreamRecords(EntityManager database) {
-        this.database = database;
+    StreamRecords(Sql sql) {
+        this.sql = sql;
     }
 
     Map<String, StreamRecord> ofAccount(String account) {
-        return read(database.createNativeQuery("select " + COLUMNS + " from stream_record where account_id = ?1")
-                        .setParameter(1, account)
-                        .getResultList())
+        return sql
+                .list("select " + COLUMNS + " from stream_record where account_id = ?1", StreamRecords::read, account)
                 .stream()
                 .collect(Collectors.toMap(StreamRecord::name, Function.identity()));
     }
@@ -42,23 +42,21 @@ public class StreamRecords {
     }
 
     Optional<StreamRecord> find(String account, String name) {
-        return read(database.createNativeQuery(
-                                "select " + COLUMNS + " from stream_record where account_id = ?1 and name = ?2")
-                        .setParameter(1, account)
-                        .setParameter(2, name)
-                        .getResultList())
-                .stream()
-                .findFirst();
+        return sql.first(
+                "select " + COLUMNS + " from stream_record where account_id = ?1 and name = ?2",
+                StreamRecords::read,
+                account,
+                name);
     }
 
     List<StreamRecord> deleted(String account, String after, int most) {
-        return read(database.createNativeQuery(
-                        "select " + COLUMNS
-                                + " from stream_record where account_id = ?1 and deleted_at is not null and name > ?2 order by name")
-                .setParameter(1, account)
-                .setParameter(2, after)
-                .setMaxResults(most)
-                .getResultList());
+        return sql.list(
+                "select " + COLUMNS
+                        + " from stream_record where account_id = ?1 and deleted_at is not null and name > ?2 order by name limit ?3",
+                StreamRecords::read,
+                account,
+                after,
+                most);
     }
 
     /** Notes our own setting; a record that would say nothing is removed. */
@@ -67,55 +65,48 @@ public class StreamRecords {
             forget(account, name);
             return;
         }
-        database.createNativeQuery(
-                        "insert into stream_record (account_id, name, org_id, deletion_protection) values (?1, ?2, ?3, true)"
-                                + " on conflict (account_id, name) do update set deletion_protection = true, created = null,"
-                                + " saved = null, deleted_at = null, purge_at = null")
-                .setParameter(1, account)
-                .setParameter(2, name)
-                .setParameter(3, scope.orgId())
-                .executeUpdate();
+        sql.update(
+                "insert into stream_record (account_id, name, org_id, deletion_protection) values (?1, ?2, ?3, true)"
+                        + " on conflict (account_id, name) do update set deletion_protection = true, created = null,"
+                        + " saved = null, deleted_at = null, purge_at = null",
+                account,
+                name,
+                scope.orgId());
     }
 
     void delete(Scope scope, StreamRecord row) {
-        database.createNativeQuery("insert into stream_record"
+        sql.update(
+                "insert into stream_record"
                         + " (account_id, name, org_id, created, deletion_protection, saved, messages, bytes, deleted_at, purge_at)"
                         + " values (?1, ?2, ?3, ?4, false, ?5, ?6, ?7, ?8, ?9) on conflict (account_id, name) do update set"
                         + " created = excluded.created, deletion_protection = false, saved = excluded.saved,"
                         + " messages = excluded.messages, bytes = excluded.bytes, deleted_at = excluded.deleted_at,"
-                        + " purge_at = excluded.purge_at")
-                .setParameter(1, row.account())
-                .setParameter(2, row.name())
-                .setParameter(3, scope.orgId())
-                .setParameter(4, row.created())
-                .setParameter(5, row.saved())
-                .setParameter(6, row.messages())
-                .setParameter(7, row.bytes())
-                .setParameter(8, row.deletedAt())
-                .setParameter(9, row.purgeAt())
-                .executeUpdate();
+                        + " purge_at = excluded.purge_at",
+                row.account(),
+                row.name(),
+                scope.orgId(),
+                row.created(),
+                row.saved(),
+                row.messages(),
+                row.bytes(),
+                row.deletedAt(),
+                row.purgeAt());
     }
 
     void forget(String account, String name) {
-        database.createNativeQuery("delete from stream_record where account_id = ?1 and name = ?2")
-                .setParameter(1, account)
-                .setParameter(2, name)
-                .executeUpdate();
+        sql.update("delete from stream_record where account_id = ?1 and name = ?2", account, name);
     }
 
-    private static List<StreamRecord> read(List<?> rows) {
-        return rows.stream()
-                .map(row -> (Object[]) row)
-                .map(row -> new StreamRecord(
-                        (String) row[0],
-                        (String) row[1],
-                        (String) row[2],
-                        (Boolean) row[3],
-                        (String) row[4],
-                        ((Number) row[5]).longValue(),
-                        ((Number) row[6]).longValue(),
-                        (Instant) row[7],
-                        (Instant) row[8]))
-                .toList();
+    private static StreamRecord read(ResultSet row) throws SQLException {
+        return new StreamRecord(
+                row.getString(1),
+                row.getString(2),
+                row.getString(3),
+                row.getBoolean(4),
+                row.getString(5),
+                row.getLong(6),
+                row.getLong(7),
+                Sql.instant(row, 8),
+                Sql.instant(row, 9));
     }
 }

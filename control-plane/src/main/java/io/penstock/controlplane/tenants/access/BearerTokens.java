@@ -1,9 +1,10 @@
 package io.penstock.controlplane.tenants.access;
 
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import java.time.Clock;
@@ -21,12 +22,14 @@ public class BearerTokens {
     private final Tenancy tenancy;
     private final ApiTokenRepository tokens;
     private final EntityManager database;
+    private final Sql sql;
     private final Clock clock;
 
-    BearerTokens(Tenancy tenancy, ApiTokenRepository tokens, EntityManager database, Clock clock) {
+    BearerTokens(Tenancy tenancy, ApiTokenRepository tokens, EntityManager database, Sql sql, Clock clock) {
         this.tenancy = tenancy;
         this.tokens = tokens;
         this.database = database;
+        this.sql = sql;
         this.clock = clock;
     }
 
@@ -83,21 +86,18 @@ public class BearerTokens {
     }
 
     private Principal person(ApiTokenEntity token, String org) {
-        List<?> rows = database.createNativeQuery("select u.sub, u.email, u.name from app_user u join membership m"
-                        + " on m.user_id = u.id where u.id = ?1 and m.org_id = ?2")
-                .setParameter(1, token.ownerId)
-                .setParameter(2, org)
-                .getResultList();
-        return rows.stream()
-                .map(row -> (Object[]) row)
-                .map(row -> new Principal(
-                        Principal.Kind.USER,
+        return sql.first(
+                        "select u.sub, u.email, u.name from app_user u join membership m"
+                                + " on m.user_id = u.id where u.id = ?1 and m.org_id = ?2",
+                        row -> new Principal(
+                                Principal.Kind.USER,
+                                token.ownerId,
+                                row.getString(1),
+                                row.getString(2),
+                                row.getString(3),
+                                token.grant()),
                         token.ownerId,
-                        (String) row[0],
-                        (String) row[1],
-                        (String) row[2],
-                        token.grant()))
-                .findFirst()
+                        org)
                 .orElseThrow(() -> refused(
                         ErrorCode.TOKEN_REVOKED,
                         "The token's owner is no longer a member of the organisation.",

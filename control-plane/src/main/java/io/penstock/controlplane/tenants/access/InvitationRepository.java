@@ -1,21 +1,20 @@
 package io.penstock.controlplane.tenants.access;
 
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.TenantRepository;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import jakarta.persistence.LockModeType;
-import java.util.List;
 import java.util.Optional;
 
 /** Invitations of one organisation; or the one whose secret was presented. */
 @ApplicationScoped
 public class InvitationRepository extends TenantRepository<InvitationEntity> {
-    private final EntityManager database;
+    private final Sql sql;
 
-    InvitationRepository(EntityManager database) {
-        this.database = database;
+    InvitationRepository(Sql sql) {
+        this.sql = sql;
     }
 
     /** The row, locked until the transaction ends, or 404. */
@@ -31,9 +30,6 @@ public class InvitationRepository extends TenantRepository<InvitationEntity> {
     }
 
     Optional<String> organizationOf(String hash) {
-        List<?> found = database.createNativeQuery("select org_id from invitation where secret_hash = ?1")
-                .setParameter(1, hash)
-                .getResultList();
-        return found.stream().map(org -> (String) org).findFirst();
+        return sql.first("select org_id from invitation where secret_hash = ?1", Sql.TEXT, hash);
     }
 }

@@ -1,13 +1,13 @@
 package io.penstock.controlplane.tenants.access;
 
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Role;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.support.web.Etags;
 import io.penstock.controlplane.platform.web.Shown;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
+import io.penstock.support.web.Etags;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -17,19 +17,16 @@ import java.util.stream.Collectors;
 /** The people of an organisation. Every method runs in its caller's transaction. */
 @ApplicationScoped
 public class Members {
-    private final EntityManager database;
+    private final Sql sql;
     private final RoleAssignmentRepository assignments;
     private final RoleAssignments roles;
     private final ApiTokens tokens;
     private final Clock clock;
 
-    Members(
-            EntityManager database,
-            RoleAssignmentRepository assignments,
-            RoleAssignments roles,
-            ApiTokens tokens,
-            Clock clock) {
-        this.database = database;
+    private record Joined(String id, String email, String name, Instant joinedAt, Instant lastLoginAt) {}
+
+    Members(Sql sql, RoleAssignmentRepository assignments, RoleAssignments roles, ApiTokens tokens, Clock clock) {
+        this.sql = sql;
         this.assignments = assignments;
         this.roles = roles;
         this.tokens = tokens;
@@ -49,15 +46,16 @@ public class Members {
             implements Shown {}
 
     List<Member> all(Scope scope) {
-        List<?> rows = database.createNativeQuery("select u.id, u.email, u.name, m.created_at, u.last_login_at"
-                        + " from membership m join app_user u on u.id = m.user_id where m.org_id = ?1 order by u.id")
-                .setParameter(1, scope.orgId())
-                .getResultList();
+        List<Joined> rows = sql.list(
+                "select u.id, u.email, u.name, m.created_at, u.last_login_at"
+                        + " from membership m join app_user u on u.id = m.user_id where m.org_id = ?1 order by u.id",
+                row -> new Joined(
+                        row.getString(1), row.getString(2), row.getString(3), Sql.instant(row, 4), Sql.instant(row, 5)),
+                scope.orgId());
         var byPrincipal = assignments.list("orgId", scope.orgId()).stream()
                 .collect(Collectors.groupingBy(row -> row.principalId));
         return rows.stream()
-                .map(row -> (Object[]) row)
-                .map(row -> view(scope, row, byPrincipal.getOrDefault(row[0], List.of())))
+                .map(row -> view(scope, row, byPrincipal.getOrDefault(row.id(), List.of())))
                 .toList();
     }
 
@@ -69,12 +67,11 @@ public class Members {
     }
 
     void add(Scope scope, Principal who) {
-        database.createNativeQuery("insert into membership (org_id, user_id, created_at) values (?1, ?2, ?3)"
-                        + " on conflict do nothing")
-                .setParameter(1, scope.orgId())
-                .setParameter(2, who.userId())
-                .setParameter(3, clock.instant())
-                .executeUpdate();
+        sql.update(
+                "insert into membership (org_id, user_id, created_at) values (?1, ?2, ?3)" + " on conflict do nothing",
+                scope.orgId(),
+                who.userId(),
+                clock.instant());
     }
 
     /** Ends membership, roles and personal tokens. Who removes somebody else must have every right that goes. */
@@ -94,17 +91,11 @@ public class Members {
     private void remove(Scope scope, String userId, boolean ownerNeeded) {
         tokens.revokeAll(scope, userId);
         roles.takeAll(scope, assignments.of(scope.orgId(), userId), ownerNeeded);
-        database.createNativeQuery("delete from membership where org_id = ?1 and user_id = ?2")
-                .setParameter(1, scope.orgId())
-                .setParameter(2, userId)
-                .executeUpdate();
+        sql.update("delete from membership where org_id = ?1 and user_id = ?2", scope.orgId(), userId);
     }
 
     public long count(Scope scope) {
-        return ((Number) database.createNativeQuery("select count(*) from membership where org_id = ?1")
-                        .setParameter(1, scope.orgId())
-                        .getSingleResult())
-                .longValue();
+        return sql.one("select count(*) from membership where org_id = ?1", Sql.LONG, scope.orgId());
     }
 
     public boolean isLastOwner(Scope scope, String userId) {
@@ -113,7 +104,7 @@ public class Members {
         return owner && assignments.owners(scope.orgId()) == 1;
     }
 
-    private static Member view(Scope scope, Object[] row, List<RoleAssignmentEntity> held) {
+    private static Member view(Scope scope, Joined row, List<RoleAssignmentEntity> held) {
         String role = held.stream()
                 .filter(one -> one.projectId == null)
                 .map(RoleAssignmentEntity::role)
@@ -122,13 +113,13 @@ public class Members {
                 .orElse(null);
         String state = held.stream().map(one -> one.id).sorted().collect(Collectors.joining(" "));
         return new Member(
-                (String) row[0],
+                row.id(),
                 scope.orgId(),
-                (String) row[1],
-                (String) row[2],
+                row.email(),
+                row.name(),
                 role,
-                (Instant) row[3],
-                (Instant) row[4],
-                Etags.ofContent(row[0] + " " + Objects.toString(role, "") + " " + state));
+                row.joinedAt(),
+                row.lastLoginAt(),
+                Etags.ofContent(row.id() + " " + Objects.toString(role, "") + " " + state));
     }
 }

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.tenants.access;
 
 import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -12,10 +12,10 @@ import java.util.Optional;
 /** What people and service accounts of an organisation are called. Runs in its caller's transaction. */
 @ApplicationScoped
 public class PrincipalNames {
-    private final EntityManager database;
+    private final Sql sql;
 
-    PrincipalNames(EntityManager database) {
-        this.database = database;
+    PrincipalNames(Sql sql) {
+        this.sql = sql;
     }
 
     /** A person or service account as lists show it. */
@@ -27,16 +27,14 @@ public class PrincipalNames {
         if (ids.isEmpty()) {
             return out;
         }
-        List<?> found = database.createNativeQuery("select 'user', u.id, u.email from app_user u join membership m"
-                        + " on m.user_id = u.id where m.org_id = ?1 and u.id in (?2) union all"
-                        + " select 'service_account', id, name from service_account where org_id = ?1 and id in (?2)")
-                .setParameter(1, scope.orgId())
-                .setParameter(2, ids)
-                .getResultList();
-        for (Object row : found) {
-            Object[] fields = (Object[]) row;
-            out.put((String) fields[1], new PrincipalRef((String) fields[0], (String) fields[1], (String) fields[2]));
-        }
+        List<PrincipalRef> found = sql.list(
+                "select 'user', u.id, u.email from app_user u join membership m"
+                        + " on m.user_id = u.id where m.org_id = ?1 and u.id = any (?2) union all"
+                        + " select 'service_account', id, name from service_account where org_id = ?1 and id = any (?2)",
+                row -> new PrincipalRef(row.getString(1), row.getString(2), row.getString(3)),
+                scope.orgId(),
+                ids);
+        found.forEach(principal -> out.put(principal.id(), principal));
         return out;
     }
 
@@ -45,14 +43,11 @@ public class PrincipalNames {
     }
 
     Optional<PrincipalRef> memberByEmail(Scope scope, String email) {
-        List<?> found = database.createNativeQuery("select u.id, u.email from app_user u join membership m"
-                        + " on m.user_id = u.id where m.org_id = ?1 and lower(u.email) = lower(?2)")
-                .setParameter(1, scope.orgId())
-                .setParameter(2, email.strip())
-                .getResultList();
-        return found.stream()
-                .map(row -> (Object[]) row)
-                .map(row -> new PrincipalRef("user", (String) row[0], (String) row[1]))
-                .findFirst();
+        return sql.first(
+                "select u.id, u.email from app_user u join membership m"
+                        + " on m.user_id = u.id where m.org_id = ?1 and lower(u.email) = lower(?2)",
+                row -> new PrincipalRef("user", row.getString(1), row.getString(2)),
+                scope.orgId(),
+                email.strip());
     }
 }

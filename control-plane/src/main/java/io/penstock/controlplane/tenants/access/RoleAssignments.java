@@ -1,8 +1,6 @@
 package io.penstock.controlplane.tenants.access;
 
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Principal;
@@ -10,8 +8,10 @@ import io.penstock.controlplane.platform.tenancy.Rights;
 import io.penstock.controlplane.platform.tenancy.Role;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Ids;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +24,7 @@ import java.util.Map;
 @ApplicationScoped
 public class RoleAssignments {
     private final RoleAssignmentRepository rows;
-    private final EntityManager database;
+    private final Sql sql;
     private final Locator locator;
     private final Audit audit;
     private final PrincipalNames names;
@@ -33,14 +33,14 @@ public class RoleAssignments {
 
     RoleAssignments(
             RoleAssignmentRepository rows,
-            EntityManager database,
+            Sql sql,
             Locator locator,
             Audit audit,
             PrincipalNames names,
             Ids ids,
             Clock clock) {
         this.rows = rows;
-        this.database = database;
+        this.sql = sql;
         this.locator = locator;
         this.audit = audit;
         this.names = names;
@@ -130,9 +130,7 @@ public class RoleAssignments {
 
     /** Two who would each take the other's ownership away wait here; `no key`, since every audit event refers to the row. */
     private void lock(Scope scope) {
-        database.createNativeQuery("select id from organization where id = ?1 for no key update")
-                .setParameter(1, scope.orgId())
-                .getResultList();
+        sql.execute("select id from organization where id = ?1 for no key update", scope.orgId());
     }
 
     private void requireOwner(Scope scope) {

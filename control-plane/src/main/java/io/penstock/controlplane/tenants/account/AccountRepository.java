@@ -1,11 +1,12 @@
 package io.penstock.controlplane.tenants.account;
 
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.TenantRepository;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.ApiJson;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.persistence.Tuple;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -34,14 +35,13 @@ public class AccountRepository extends TenantRepository<AccountEntity> {
 
     /** How many accounts each project has; projects without are left out. */
     public Map<String, Long> countByProject(String orgId) {
-        List<?> rows = getEntityManager()
+        List<Tuple> rows = getEntityManager()
                 .createQuery(
                         "select projectId, count(*) from AccountEntity where orgId = ?1 and deletedAt is null group by projectId",
-                        Object[].class)
+                        Tuple.class)
                 .setParameter(1, orgId)
                 .getResultList();
-        return rows.stream().map(row -> (Object[]) row).collect(Collectors.toMap(row -> (String) row[0], row ->
-                (Long) row[1]));
+        return rows.stream().collect(Collectors.toMap(row -> row.get(0, String.class), row -> row.get(1, Long.class)));
     }
 
     public long inProject(String projectId, boolean deleted) {

@@ -4,8 +4,8 @@ import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Role;
 import io.penstock.controlplane.platform.tenancy.SignInRules;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,11 +14,13 @@ import java.util.Map;
 @ApplicationScoped
 public class Organizations {
     private final Tenancy tenancy;
-    private final EntityManager database;
+    private final Sql sql;
 
-    Organizations(Tenancy tenancy, EntityManager database) {
+    private record Held(String name, String role, SignInRules rules) {}
+
+    Organizations(Tenancy tenancy, Sql sql) {
         this.tenancy = tenancy;
-        this.database = database;
+        this.sql = sql;
     }
 
     /** An organisation and the strongest role in the whole of it; null when there are roles in projects only. `needs` is what the session lacks there, or null. */
@@ -31,27 +33,27 @@ public class Organizations {
 
     /** In order of ids. With a token or by single sign-on, only the one organisation that it works in. */
     public List<Membership> memberships(Principal who) {
-        List<?> rows = tenancy.asUser(
+        List<Held> rows = tenancy.asUser(
                 who,
-                () -> database.createNativeQuery("select o.id, o.name, a.role, " + SignInRules.COLUMNS
+                () -> sql.list(
+                        "select o.id, o.name, a.role, " + SignInRules.COLUMNS
                                 + " from organization o left join role_assignment a"
                                 + " on a.org_id = o.id and a.principal_id = ?1 and a.project_id is null"
                                 + " where exists (select from membership m where m.org_id = o.id and m.user_id = ?1)"
                                 + " or exists (select from service_account s where s.org_id = o.id and s.id = ?1)"
-                                + " order by o.id")
-                        .setParameter(1, who.userId())
-                        .getResultList());
+                                + " order by o.id",
+                        row -> new Held(row.getString(2), row.getString(3), SignInRules.of(row.getString(1), row)),
+                        who.userId()));
         Map<String, Membership> strongest = new LinkedHashMap<>();
-        for (Object row : rows) {
-            Object[] fields = (Object[]) row;
-            String id = (String) fields[0];
-            SignInRules rules = SignInRules.of(id, fields, 3);
+        for (Held row : rows) {
+            SignInRules rules = row.rules();
+            String id = rules.orgId();
             if ((who.token() == null || who.token().orgId().equals(id)) && rules.visibleTo(who.signIn())) {
-                String role = (String) fields[2];
+                String role = row.role();
                 String needs = rules.need(who.signIn(), Role.OWNER.code().equals(role))
                         .map(SignInRules.Need::code)
                         .orElse(null);
-                strongest.merge(id, new Membership(id, (String) fields[1], role, needs), Organizations::stronger);
+                strongest.merge(id, new Membership(id, row.name(), role, needs), Organizations::stronger);
             }
         }
         return List.copyOf(strongest.values());

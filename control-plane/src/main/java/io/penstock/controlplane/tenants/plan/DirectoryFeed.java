@@ -2,20 +2,24 @@ package io.penstock.controlplane.tenants.plan;
 
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.billing.Billing;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Ids;
+import io.penstock.support.job.Backoff;
+import io.penstock.support.job.JobTable;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jboss.logging.Logger;
 
@@ -27,15 +31,19 @@ import org.jboss.logging.Logger;
 public class DirectoryFeed {
     private static final Logger LOG = Logger.getLogger(DirectoryFeed.class);
     private static final int BATCH = 200;
+    private static final Backoff RETRY = new Backoff(Duration.ofSeconds(2), Duration.ofSeconds(30));
+    private static final JobTable JOBS = new JobTable("directory_task", "org_id", "due_at", "attempts", RETRY);
 
     private final Billing billing;
     private final Tenancy tenancy;
     private final Pool pool;
     private final Entitlements entitlements;
     private final Owners owners;
-    private final EntityManager database;
+    private final Sql sql;
     private final Ids ids;
     private final Clock clock;
+
+    private record Organization(String name, Instant createdAt, String state) {}
 
     DirectoryFeed(
             Billing billing,
@@ -43,7 +51,7 @@ public class DirectoryFeed {
             Pool pool,
             Entitlements entitlements,
             Owners owners,
-            EntityManager database,
+            Sql sql,
             Ids ids,
             Clock clock) {
         this.billing = billing;
@@ -51,7 +59,7 @@ public class DirectoryFeed {
         this.pool = pool;
         this.entitlements = entitlements;
         this.owners = owners;
-        this.database = database;
+        this.sql = sql;
         this.ids = ids;
         this.clock = clock;
     }
@@ -80,11 +88,8 @@ public class DirectoryFeed {
         if (!billing.configured()) {
             return;
         }
-        boolean changed = tenancy.worker(
-                () -> !database.createNativeQuery("select 1 from directory_task where org_id = ?1 and changed")
-                        .setParameter(1, orgId)
-                        .getResultList()
-                        .isEmpty());
+        boolean changed =
+                tenancy.worker(() -> sql.exists("select 1 from directory_task where org_id = ?1 and changed", orgId));
         if (changed) {
             send(orgId);
         }
@@ -97,28 +102,26 @@ public class DirectoryFeed {
         // An organisation that keeps changing is sent once a round.
         List<String> sent = new ArrayList<>();
         while (sent.size() < BATCH && billing.configured()) {
-            List<?> due = tenancy.worker(() -> take(sent));
+            Optional<String> due = tenancy.worker(() -> take(sent));
             if (due.isEmpty()) {
                 return;
             }
             try {
-                sent.add((String) due.getFirst());
+                sent.add(due.get());
                 send(sent.getLast());
             } catch (ProblemException away) {
-                LOG.debugf("%s stays queued for billing: %s", due.getFirst(), away.getMessage());
+                LOG.debugf("%s stays queued for billing: %s", due.get(), away.getMessage());
                 return;
             }
         }
     }
 
     /** Takes one task and sets the time of its next attempt, which holds unless the attempt succeeds. */
-    private List<?> take(List<String> except) {
-        return database.createNativeQuery("update directory_task set attempts = attempts + 1,"
-                        + " due_at = now() + interval '1 second' * least(30, power(2, least(attempts + 1, 5)))"
-                        + " where org_id = (select org_id from directory_task where due_at <= now() and org_id <> all (?1)"
-                        + " order by changed desc, due_at limit 1 for update skip locked) returning org_id")
-                .setParameter(1, except.toArray(String[]::new))
-                .getResultList();
+    private Optional<String> take(List<String> except) {
+        return sql.first(
+                JOBS.take("now()", "org_id <> all (?)", "changed desc, due_at"),
+                row -> row.getString("org_id"),
+                except);
     }
 
     private void send(String orgId) {
@@ -133,12 +136,11 @@ public class DirectoryFeed {
             LOG.warnf("billing answered %d to the directory entry of %s", answer.status(), orgId);
             return;
         }
-        tenancy.worker(() -> database.createNativeQuery(
-                        "update directory_task set changed = false, attempts = 0, due_at = null"
-                                + " where org_id = ?1 and generation = ?2")
-                .setParameter(1, orgId)
-                .setParameter(2, facts.generation())
-                .executeUpdate());
+        tenancy.worker(() -> sql.update(
+                "update directory_task set changed = false, attempts = 0, due_at = null"
+                        + " where org_id = ?1 and generation = ?2",
+                orgId,
+                facts.generation()));
     }
 
     /**
@@ -146,38 +148,35 @@ public class DirectoryFeed {
      * again and stays queued. The generation follows the clock, so that it still rises after this database was restored from a backup.
      */
     private long nextGeneration(Scope scope) {
-        Number generation = (Number) database.createNativeQuery(
-                        "update directory_task set generation = greatest(generation + 1, ?2) where org_id = ?1 returning generation")
-                .setParameter(1, scope.orgId())
-                .setParameter(2, clock.millis())
-                .getSingleResult();
-        return generation.longValue();
+        return sql.one(
+                "update directory_task set generation = greatest(generation + 1, ?2) where org_id = ?1 returning generation",
+                Sql.LONG,
+                scope.orgId(),
+                clock.millis());
     }
 
     private Facts facts(Scope scope, long generation) {
         // Accounts are read before projects, so that each account's project is listed.
         PoolUse use = pool.use(scope);
-        Object[] organization =
-                (Object[]) database.createNativeQuery("select name, created_at, state from organization where id = ?1")
-                        .setParameter(1, scope.orgId())
-                        .getSingleResult();
-        List<?> projects = database.createNativeQuery("select id, name from project where org_id = ?1 order by id")
-                .setParameter(1, scope.orgId())
-                .getResultList();
+        Organization organization = sql.one(
+                "select name, created_at, state from organization where id = ?1",
+                row -> new Organization(row.getString(1), Sql.instant(row, 2), row.getString(3)),
+                scope.orgId());
+        List<Project> projects = sql.list(
+                "select id, name from project where org_id = ?1 order by id",
+                row -> new Project(row.getString(1), row.getString(2)),
+                scope.orgId());
 
         String plan = entitlements.of(scope.orgId()).plan().key();
         return new Facts(
                 generation,
-                (String) organization[0],
-                (Instant) organization[1],
-                "closed".equals(organization[2]),
+                organization.name(),
+                organization.createdAt(),
+                "closed".equals(organization.state()),
                 plan.equals(Entitlement.InitialPlan.UNLIMITED.plan().key()) ? plan : null,
                 owners.emails(scope),
                 use.total().toWire(),
-                projects.stream()
-                        .map(row -> (Object[]) row)
-                        .map(row -> new Project((String) row[0], (String) row[1]))
-                        .toList(),
+                projects,
                 use.accounts().stream()
                         .map(one -> new Account(one.id(), one.name(), one.projectId(), one.publicKey(), one.deleted()))
                         .toList());
@@ -185,17 +184,15 @@ public class DirectoryFeed {
 
     /** Queues every organisation again. Those that billing did not name go first. */
     void repeatAll(Set<String> known) {
-        List<?> all = tenancy.worker(() -> database.createNativeQuery(
-                        "update directory_task set due_at = now() where org_id in"
-                                + " (select org_id from directory_task where not changed for update skip locked) returning org_id")
-                .getResultList());
-        all.stream().map(String.class::cast).filter(id -> !known.contains(id)).forEach(this::queue);
+        List<String> all = tenancy.worker(() -> sql.list(
+                "update directory_task set due_at = now() where org_id in"
+                        + " (select org_id from directory_task where not changed for update skip locked) returning org_id",
+                Sql.TEXT));
+        all.stream().filter(id -> !known.contains(id)).forEach(this::queue);
     }
 
     void queue(String orgId) {
-        tenancy.worker(() -> database.createNativeQuery(
-                        "update directory_task set changed = true, due_at = now() where org_id = ?1")
-                .setParameter(1, orgId)
-                .executeUpdate());
+        tenancy.worker(
+                () -> sql.update("update directory_task set changed = true, due_at = now() where org_id = ?1", orgId));
     }
 }

@@ -4,16 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.billing.Billing;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Ids;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
-import jakarta.persistence.EntityManager;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
@@ -45,7 +45,7 @@ public class EntitlementFeed {
     private final DirectoryFeed directory;
     private final Event<PlanChanged> planChanged;
     private final Audit audit;
-    private final EntityManager database;
+    private final Sql sql;
     private final Ids ids;
     private final Clock clock;
     private final Duration compareEvery;
@@ -62,7 +62,7 @@ public class EntitlementFeed {
             DirectoryFeed directory,
             Event<PlanChanged> planChanged,
             Audit audit,
-            EntityManager database,
+            Sql sql,
             Ids ids,
             Clock clock,
             @ConfigProperty(name = "penstock.billing.compare-every", defaultValue = "1h") Duration compareEvery) {
@@ -74,7 +74,7 @@ public class EntitlementFeed {
         this.directory = directory;
         this.planChanged = planChanged;
         this.audit = audit;
-        this.database = database;
+        this.sql = sql;
         this.ids = ids;
         this.clock = clock;
         this.compareEvery = compareEvery;
@@ -125,11 +125,8 @@ public class EntitlementFeed {
     private boolean follow(long position) {
         long reached = read(Math.max(0, position - 1), new HashSet<>());
         if (reached > position) {
-            tenancy.worker(
-                    () -> database.createNativeQuery("update entitlement_feed set position = ?1 where position = ?2")
-                            .setParameter(1, reached)
-                            .setParameter(2, position)
-                            .executeUpdate());
+            tenancy.worker(() ->
+                    sql.update("update entitlement_feed set position = ?1 where position = ?2", reached, position));
         }
         return reached >= position;
     }
@@ -139,10 +136,8 @@ public class EntitlementFeed {
         Set<String> known = new HashSet<>();
         long reached = read(0, known);
         directory.repeatAll(known);
-        tenancy.worker(() -> database.createNativeQuery("update entitlement_feed set position = ?1, compared_at = ?2")
-                .setParameter(1, reached)
-                .setParameter(2, clock.instant())
-                .executeUpdate());
+        tenancy.worker(() ->
+                sql.update("update entitlement_feed set position = ?1, compared_at = ?2", reached, clock.instant()));
         missedBilling = false;
     }
 
@@ -185,10 +180,9 @@ public class EntitlementFeed {
 
     private void keepDefault(JsonNode document) {
         readable(document, Entitlement.InitialPlan.class)
-                .ifPresent(plan -> tenancy.worker(() -> database.createNativeQuery(
-                                "update entitlement_feed set default_plan = ?1 where default_plan is distinct from ?1")
-                        .setParameter(1, entitlements.write(plan))
-                        .executeUpdate()));
+                .ifPresent(plan -> tenancy.worker(() -> sql.update(
+                        "update entitlement_feed set default_plan = ?1 where default_plan is distinct from ?1",
+                        entitlements.write(plan))));
     }
 
     private void apply(List<Entitlement> page) {
@@ -276,16 +270,13 @@ public class EntitlementFeed {
     }
 
     private boolean exists(Scope scope) {
-        return !database.createNativeQuery("select 1 from organization where id = ?1")
-                .setParameter(1, scope.orgId())
-                .getResultList()
-                .isEmpty();
+        return sql.exists("select 1 from organization where id = ?1", scope.orgId());
     }
 
     private Position position() {
-        Object[] row = (Object[]) database.createNativeQuery("select position, compared_at from entitlement_feed")
-                .getSingleResult();
-        return new Position(((Number) row[0]).longValue(), (Instant) row[1]);
+        return sql.one(
+                "select position, compared_at from entitlement_feed",
+                row -> new Position(row.getLong(1), Sql.instant(row, 2)));
     }
 
     private Billing.Call get(String path) {

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.clients.billing.Billing;
 import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -15,12 +15,12 @@ import java.util.stream.Collectors;
 /** The control plane's copy of the entitlements. Every method runs in its caller's transaction. */
 @ApplicationScoped
 public class Entitlements {
-    private final EntityManager database;
+    private final Sql sql;
     private final Billing billing;
     private final ObjectMapper json;
 
-    Entitlements(EntityManager database, Billing billing, ObjectMapper json) {
-        this.database = database;
+    Entitlements(Sql sql, Billing billing, ObjectMapper json) {
+        this.sql = sql;
         this.billing = billing;
         this.json = json;
     }
@@ -29,17 +29,14 @@ public class Entitlements {
     public void open(Scope scope) {
         Entitlement.InitialPlan plan = Entitlement.InitialPlan.UNLIMITED;
         if (billing.configured()) {
-            String stored = (String) database.createNativeQuery("select default_plan from entitlement_feed")
-                    .getSingleResult();
+            String stored = sql.one("select default_plan from entitlement_feed", Sql.TEXT);
             plan = stored == null ? Entitlement.InitialPlan.FREE : read(stored, Entitlement.InitialPlan.class);
         }
         store(plan.of(scope.orgId()));
     }
 
     void lock(String orgId) {
-        database.createNativeQuery("select pg_advisory_xact_lock(hashtextextended('pool:' || ?1, 0))", Object.class)
-                .setParameter(1, orgId)
-                .getResultList();
+        sql.lock("pool:" + orgId);
     }
 
     /** An organisation without a row was made by a process of an earlier release, and is unlimited like the others of that time. */
@@ -48,20 +45,18 @@ public class Entitlements {
     }
 
     Map<String, Entitlement> of(List<String> orgIds) {
-        List<?> rows = database.createNativeQuery("select document from entitlement where org_id in (?1)")
-                .setParameter(1, orgIds)
-                .getResultList();
+        List<String> rows = sql.list("select document from entitlement where org_id = any (?1)", Sql.TEXT, orgIds);
         return rows.stream()
-                .map(row -> read((String) row, Entitlement.class))
+                .map(row -> read(row, Entitlement.class))
                 .collect(Collectors.toMap(Entitlement::orgId, Function.identity()));
     }
 
     void store(Entitlement entitlement) {
-        database.createNativeQuery("insert into entitlement (org_id, document) values (?1, ?2)"
-                        + " on conflict (org_id) do update set document = excluded.document")
-                .setParameter(1, entitlement.orgId())
-                .setParameter(2, write(entitlement))
-                .executeUpdate();
+        sql.update(
+                "insert into entitlement (org_id, document) values (?1, ?2)"
+                        + " on conflict (org_id) do update set document = excluded.document",
+                entitlement.orgId(),
+                write(entitlement));
     }
 
     /**

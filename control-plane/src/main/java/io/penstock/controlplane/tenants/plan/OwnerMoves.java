@@ -2,28 +2,28 @@ package io.penstock.controlplane.tenants.plan;
 
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.billing.Billing;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Ids;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import io.vertx.core.json.JsonObject;
 import jakarta.inject.Singleton;
-import jakarta.persistence.EntityManager;
 import java.util.List;
 
 /** Keeps what {@link Owners} and billing hold against a mailbox in force when its person changes the address. */
 @Singleton
 public class OwnerMoves {
     private final Tenancy tenancy;
-    private final EntityManager database;
+    private final Sql sql;
     private final Owners owners;
     private final Billing billing;
     private final Ids ids;
 
-    OwnerMoves(Tenancy tenancy, EntityManager database, Owners owners, Billing billing, Ids ids) {
+    OwnerMoves(Tenancy tenancy, Sql sql, Owners owners, Billing billing, Ids ids) {
         this.tenancy = tenancy;
-        this.database = database;
+        this.sql = sql;
         this.owners = owners;
         this.billing = billing;
         this.ids = ids;
@@ -39,22 +39,21 @@ public class OwnerMoves {
         for (String org : organizations("started_organization", former)) {
             tenancy.holding(
                     present,
-                    () -> database.createNativeQuery(
-                                    "insert into started_organization (mailbox, org_id) values (?1, ?2) on conflict do nothing")
-                            .setParameter(1, present)
-                            .setParameter(2, org)
-                            .executeUpdate());
+                    () -> sql.update(
+                            "insert into started_organization (mailbox, org_id) values (?1, ?2) on conflict do nothing",
+                            present,
+                            org));
         }
         for (String org : organizations("barred_owner", former)) {
             tenancy.runAs(
                     org,
-                    _ -> database.createNativeQuery("insert into barred_owner (mailbox, org_id, by_staff)"
+                    _ -> sql.update(
+                            "insert into barred_owner (mailbox, org_id, by_staff)"
                                     + " select ?1, org_id, by_staff from barred_owner where mailbox = ?2 and org_id = ?3"
-                                    + " on conflict do nothing")
-                            .setParameter(1, present)
-                            .setParameter(2, former)
-                            .setParameter(3, org)
-                            .executeUpdate());
+                                    + " on conflict do nothing",
+                            present,
+                            former,
+                            org));
         }
     }
 
@@ -72,18 +71,14 @@ public class OwnerMoves {
 
     /** Queues the organisation for {@link DirectoryFeed}, in the caller's transaction. */
     public void tellBilling(Scope scope) {
-        database.createNativeQuery("update directory_task set generation = generation + 1, changed = true,"
-                        + " attempts = 0, due_at = now() where org_id = ?1")
-                .setParameter(1, scope.orgId())
-                .executeUpdate();
+        sql.update(
+                "update directory_task set generation = generation + 1, changed = true,"
+                        + " attempts = 0, due_at = now() where org_id = ?1",
+                scope.orgId());
     }
 
     private List<String> organizations(String table, String mailbox) {
-        List<?> rows = tenancy.holding(
-                mailbox,
-                () -> database.createNativeQuery("select org_id from " + table + " where mailbox = ?1")
-                        .setParameter(1, mailbox)
-                        .getResultList());
-        return rows.stream().map(String.class::cast).toList();
+        return tenancy.holding(
+                mailbox, () -> sql.list("select org_id from " + table + " where mailbox = ?1", Sql.TEXT, mailbox));
     }
 }

@@ -1,15 +1,15 @@
 package io.penstock.controlplane.tenants.plan;
 
 import io.penstock.controlplane.clients.billing.Billing;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.PersistentMacs;
 import io.penstock.support.mail.Mailboxes;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -21,20 +21,23 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
  */
 @ApplicationScoped
 public class Owners {
-    private final EntityManager database;
+    private final Sql sql;
     private final Tenancy tenancy;
     private final Billing billing;
     private final PersistentMacs macs;
     private final long mostPerMailbox;
 
+    /** {@code barredByStaff} is null if the mailbox is not barred. */
+    private record History(Boolean barredByStaff, long started) {}
+
     Owners(
-            EntityManager database,
+            Sql sql,
             Tenancy tenancy,
             Billing billing,
             PersistentMacs macs,
             @ConfigProperty(name = "penstock.signup.organizations-per-address", defaultValue = "5") int most,
             @ConfigProperty(name = "penstock.rate-limit.factor", defaultValue = "1") double factor) {
-        this.database = database;
+        this.sql = sql;
         this.tenancy = tenancy;
         this.billing = billing;
         this.macs = macs;
@@ -48,18 +51,16 @@ public class Owners {
         }
         String mailbox = mailbox(who.email());
         tenancy.present(mailbox);
-        database.createNativeQuery("select pg_advisory_xact_lock(hashtextextended('mailbox:' || ?1, 0))", Object.class)
-                .setParameter(1, mailbox)
-                .getResultList();
-        Object[] found = (Object[])
-                database.createNativeQuery("select (select bool_or(by_staff) from barred_owner where mailbox = ?1),"
-                                + " (select count(*) from started_organization where mailbox = ?1)")
-                        .setParameter(1, mailbox)
-                        .getSingleResult();
-        if (found[0] instanceof Boolean byStaff) {
-            return Optional.of(barred(byStaff));
+        sql.lock("mailbox:" + mailbox);
+        History found = sql.one(
+                "select (select bool_or(by_staff) from barred_owner where mailbox = ?1),"
+                        + " (select count(*) from started_organization where mailbox = ?1)",
+                row -> new History(row.getObject(1, Boolean.class), row.getLong(2)),
+                mailbox);
+        if (found.barredByStaff() != null) {
+            return Optional.of(barred(found.barredByStaff()));
         }
-        if (((Number) found[1]).longValue() >= mostPerMailbox) {
+        if (found.started() >= mostPerMailbox) {
             return Optional.of(ProblemException.of(
                             ErrorCode.STATE_CONFLICT,
                             "An e-mail address starts at most " + mostPerMailbox
@@ -67,10 +68,7 @@ public class Owners {
                                     + " as name@. Use a project in one that you have, or ask for an invitation.")
                     .param("max_organizations", mostPerMailbox));
         }
-        database.createNativeQuery("insert into started_organization (mailbox, org_id) values (?1, ?2)")
-                .setParameter(1, mailbox)
-                .setParameter(2, orgId)
-                .executeUpdate();
+        sql.update("insert into started_organization (mailbox, org_id) values (?1, ?2)", mailbox, orgId);
         return Optional.empty();
     }
 
@@ -87,28 +85,25 @@ public class Owners {
     /** Bars the present owners until the standing allows growth again, even if they leave meanwhile. */
     void bar(Scope scope, Standing standing) {
         if (!standing.refusesGrowth()) {
-            database.createNativeQuery("delete from barred_owner where org_id = ?1")
-                    .setParameter(1, scope.orgId())
-                    .executeUpdate();
+            sql.update("delete from barred_owner where org_id = ?1", scope.orgId());
             return;
         }
         for (String email : emails(scope)) {
-            database.createNativeQuery("insert into barred_owner (mailbox, org_id, by_staff) values (?1, ?2, ?3)"
-                            + " on conflict (mailbox, org_id) do update set by_staff = excluded.by_staff")
-                    .setParameter(1, mailbox(email))
-                    .setParameter(2, scope.orgId())
-                    .setParameter(3, standing.byStaff())
-                    .executeUpdate();
+            sql.update(
+                    "insert into barred_owner (mailbox, org_id, by_staff) values (?1, ?2, ?3)"
+                            + " on conflict (mailbox, org_id) do update set by_staff = excluded.by_staff",
+                    mailbox(email),
+                    scope.orgId(),
+                    standing.byStaff());
         }
     }
 
     List<String> emails(Scope scope) {
-        List<?> rows = database.createNativeQuery(
-                        "select u.email from role_assignment r join app_user u on u.id = r.principal_id"
-                                + " where r.org_id = ?1 and r.role = 'owner' and r.project_id is null order by u.email")
-                .setParameter(1, scope.orgId())
-                .getResultList();
-        return rows.stream().map(String.class::cast).toList();
+        return sql.list(
+                "select u.email from role_assignment r join app_user u on u.id = r.principal_id"
+                        + " where r.org_id = ?1 and r.role = 'owner' and r.project_id is null order by u.email",
+                Sql.TEXT,
+                scope.orgId());
     }
 
     String mailbox(String email) {

@@ -1,12 +1,12 @@
 package io.penstock.controlplane.tenants.plan;
 
 import io.penstock.controlplane.clients.billing.Billing;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.tenants.org.Closing;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.time.Clock;
 
 /** An organisation's pool. Whatever adds to it or raises a share asks here, in the transaction of the change. */
@@ -16,21 +16,17 @@ public class Pool {
     private final PooledAccounts accounts;
     private final Billing billing;
     private final Closing closing;
-    private final EntityManager database;
+    private final Sql sql;
     private final Clock clock;
 
-    Pool(
-            Entitlements entitlements,
-            PooledAccounts accounts,
-            Billing billing,
-            Closing closing,
-            EntityManager database,
-            Clock clock) {
+    private record Counts(long projects, long members) {}
+
+    Pool(Entitlements entitlements, PooledAccounts accounts, Billing billing, Closing closing, Sql sql, Clock clock) {
         this.entitlements = entitlements;
         this.accounts = accounts;
         this.billing = billing;
         this.closing = closing;
-        this.database = database;
+        this.sql = sql;
         this.clock = clock;
     }
 
@@ -89,13 +85,13 @@ public class Pool {
     }
 
     PoolUse use(Scope scope) {
-        Object[] counts = (Object[]) database.createNativeQuery(
-                        "select (select count(*) from project where org_id = ?1 and deleted_at is null),"
-                                + " (select count(*) from membership where org_id = ?1) + (select count(*) from invitation"
-                                + " where org_id = ?1 and state = 'pending' and expires_at > ?2)")
-                .setParameter(1, scope.orgId())
-                .setParameter(2, clock.instant())
-                .getSingleResult();
-        return new PoolUse(accounts.of(scope), ((Number) counts[0]).longValue(), ((Number) counts[1]).longValue());
+        Counts counts = sql.one(
+                "select (select count(*) from project where org_id = ?1 and deleted_at is null),"
+                        + " (select count(*) from membership where org_id = ?1) + (select count(*) from invitation"
+                        + " where org_id = ?1 and state = 'pending' and expires_at > ?2)",
+                row -> new Counts(row.getLong(1), row.getLong(2)),
+                scope.orgId(),
+                clock.instant());
+        return new PoolUse(accounts.of(scope), counts.projects(), counts.members());
     }
 }

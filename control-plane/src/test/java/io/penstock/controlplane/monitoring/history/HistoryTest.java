@@ -13,11 +13,11 @@ import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
+import io.penstock.support.sql.Sql;
 import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import jakarta.inject.Inject;
-import jakarta.persistence.EntityManager;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,7 +52,7 @@ class HistoryTest {
     Tenancy tenancy;
 
     @Inject
-    EntityManager database;
+    Sql sql;
 
     private final Instant now = Instant.now().truncatedTo(ChronoUnit.MINUTES);
     private Tenant tenant;
@@ -150,10 +150,8 @@ class HistoryTest {
 
         SampleQueue.Task task = queue.take(false, later).orElseThrow();
 
-        List<?> leased = tenancy.worker(
-                () -> database.createNativeQuery("select account_id from sample_task where leased_until = ?1")
-                        .setParameter(1, task.leasedUntil())
-                        .getResultList());
+        List<String> leased = tenancy.worker(() ->
+                sql.list("select account_id from sample_task where leased_until = ?1", Sql.TEXT, task.leasedUntil()));
         assertThat(leased).singleElement().isEqualTo(task.accountId());
     }
 
@@ -237,11 +235,7 @@ class HistoryTest {
     }
 
     private long count(Tenant as, String from) {
-        return tenancy.runAs(
-                as.org(),
-                _ -> ((Number) database.createNativeQuery("select count(*) from " + from)
-                                .getSingleResult())
-                        .longValue());
+        return tenancy.runAs(as.org(), _ -> sql.one("select count(*) from " + from, Sql.LONG));
     }
 
     private boolean record(SampleQueue.Task task, Sample sample) {

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.testing.QuickProfile;
+import io.penstock.support.sql.Sql;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import jakarta.enterprise.inject.spi.CDI;
-import jakarta.persistence.EntityManager;
 import java.util.Base64;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -34,7 +34,7 @@ class PersistentMacsTest {
         return new PersistentMacs(
                         new Secrets(secret, Optional.of(alternate)),
                         CDI.current().select(Tenancy.class).get(),
-                        CDI.current().select(EntityManager.class).get())
+                        CDI.current().select(Sql.class).get())
                 .mac(PersistentMacs.Purpose.MAILBOX, "a@b.test");
     }
 

@@ -7,11 +7,11 @@ import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
+import io.penstock.support.sql.Sql;
 import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import jakarta.enterprise.inject.spi.CDI;
-import jakarta.persistence.EntityManager;
 import java.net.URI;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -46,7 +46,7 @@ class SharedRatesTest {
                     new SharedRates(
                             limits,
                             CDI.current().select(Tenancy.class).get(),
-                            CDI.current().select(EntityManager.class).get(),
+                            CDI.current().select(Sql.class).get(),
                             stopped));
         }
 
