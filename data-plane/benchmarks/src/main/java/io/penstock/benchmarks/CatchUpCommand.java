@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "catch-up",
         mixinStandardHelpOptions = true,
-        description = "Stops a follower of a large stream that is written at 10 MB/s, and measures its return.")
+        description = "Stops a follower of a large stream that is written at 10 MB/s, and measures how long it"
+                + " takes to catch up.")
 final class CatchUpCommand implements Callable<Integer> {
     private static final long MAX_WAIT_SECONDS = 300;
     private static final int GROUP_STREAMS = 1_000;
@@ -42,10 +43,10 @@ final class CatchUpCommand implements Callable<Integer> {
     @Mixin
     private Servers servers;
 
-    @Option(names = "--mib", defaultValue = "6144", description = "Size of the stream. Default: 6144.")
+    @Option(names = "--mib", defaultValue = "6144", description = "Stream size in MiB. Default: 6144.")
     private long mib;
 
-    @Option(names = "--size", defaultValue = "4096", description = "Bytes of a message. Default: 4096.")
+    @Option(names = "--size", defaultValue = "4096", description = "Message size in bytes. Default: 4096.")
     private int size;
 
     @Option(names = "--away", defaultValue = "45", description = "Seconds that the follower is stopped. Default: 45.")
@@ -55,10 +56,10 @@ final class CatchUpCommand implements Callable<Integer> {
             names = "--only",
             split = ",",
             defaultValue = "tenth,restart,empty,repair,streams",
-            description = "Default: ${DEFAULT-VALUE}.")
+            description = "The cases to run. Default: ${DEFAULT-VALUE}.")
     private List<Case> cases;
 
-    @Option(names = "--sides", split = ",", defaultValue = "ours,reference", description = "Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--sides", split = ",", defaultValue = "ours,reference", description = "The servers to measure. Default: ${DEFAULT-VALUE}.")
     private List<Side> sides;
 
     @Option(

@@ -18,9 +18,9 @@ import picocli.CommandLine.Option;
         name = "cluster",
         mixinStandardHelpOptions = true,
         description =
-                "R3 on three nodes: publish sync and 500 in flight on one stream and on thirty, consume, fetch, KV."
-                        + " Both sides force each entry (fsync), then both leave it to the interval (async). Clients of one"
-                        + " stream connect to its leader.")
+                "R3 on three nodes: publish sync and 500 in flight on one stream and on thirty, consume,"
+                + " fetch, KV. Both servers first sync every write (fsync), then only at intervals (async)."
+                + " Clients of one stream connect to its leader.")
 final class ClusterCommand implements Callable<Integer> {
     /** What an acknowledgement promises. */
     private enum Mode {
@@ -54,20 +54,20 @@ final class ClusterCommand implements Callable<Integer> {
     @Mixin
     private Servers servers;
 
-    @Option(names = "--mode", description = "fsync or async. Default: one after the other.")
+    @Option(names = "--mode", description = "fsync or async. Default: both.")
     private String mode;
 
     @Option(
             names = "--only",
             split = ";",
             defaultValue = "",
-            description = "Only scenarios whose name contains one of these, divided by semicolons.")
+            description = "Only scenarios whose name contains one of these, separated by semicolons.")
     private List<String> only;
 
     @Option(
             names = "--warm-ups",
             defaultValue = "4",
-            description = "Runs before the first that counts, on both sides. Default: 4.")
+            description = "Unmeasured warm-up runs for each server. Default: 4.")
     private int warmUps;
 
     /** One cluster with the streams that are measured. */

@@ -47,7 +47,7 @@ final class LargeStreamCommand implements Callable<Integer> {
             names = "--messages",
             split = ",",
             defaultValue = "2500000,25000000",
-            description = "Sizes at which to measure. Default: 2500000,25000000.")
+            description = "Message counts at which to measure. Default: 2500000,25000000.")
     private List<Integer> sizes;
 
     @Option(

@@ -40,16 +40,16 @@ final class NeighboursCommand implements Callable<Integer> {
             description = "ours or reference. Default: both.")
     private List<Side> sides;
 
-    @Option(names = "--fsync", description = "Both sides force each write. Default: neither does.")
+    @Option(names = "--fsync", description = "Both servers sync every write to disk. Default: neither does.")
     private boolean fsync;
 
     @Option(
             names = "--rate-limits",
             defaultValue = "messages: 5000, api_calls: 200",
-            description = "Of the limited cases. Default: ${DEFAULT-VALUE}.")
+            description = "The account's rate limits in the limited cases. Default: ${DEFAULT-VALUE}.")
     private String rateLimits;
 
-    @Option(names = "--jetstream", defaultValue = "", description = "More for our jetstream block, such as 'loops: 2'.")
+    @Option(names = "--jetstream", defaultValue = "", description = "Extra settings for our jetstream block, such as 'loops: 2'.")
     private String jetStream;
 
     private final Map<String, Map<Side, List<Round>>> rounds = new LinkedHashMap<>();

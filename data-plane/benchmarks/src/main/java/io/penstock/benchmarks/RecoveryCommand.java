@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "recovery",
         mixinStandardHelpOptions = true,
-        description = "Start after a kill with many messages and no index, until /healthz is ok.")
+        description = "Measures the time until /healthz is ok after a kill, with many messages and no index.")
 final class RecoveryCommand implements Callable<Integer> {
     private static final int IN_FLIGHT = 10_000;
     private static final long POLL_NANOS = 20_000_000;
@@ -31,7 +31,7 @@ final class RecoveryCommand implements Callable<Integer> {
     @Option(names = "--messages", defaultValue = "5000000", description = "Messages in the stream. Default: 5000000.")
     private int messages;
 
-    @Option(names = "--size", defaultValue = "32", description = "Bytes of each. Default: 32.")
+    @Option(names = "--size", defaultValue = "32", description = "Message size in bytes. Default: 32.")
     private int size;
 
     @Override

@@ -20,8 +20,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "scale",
         mixinStandardHelpOptions = true,
-        description = "Makes N R3 streams and M durable consumers on three nodes, then tells what they cost: creation,"
-                + " listing, idle CPU, memory, threads, files, restarts.")
+        description = "Creates N R3 streams and M durable consumers on three nodes, then reports what they cost:"
+                + " creation, listing, idle CPU, memory, threads, files, restarts.")
 final class ScaleCommand implements Callable<Integer> {
     private static final int IDLE_SECONDS = 30;
     private static final int LISTINGS = 3;
@@ -51,22 +51,22 @@ final class ScaleCommand implements Callable<Integer> {
     @Option(names = "--side", defaultValue = "BOTH", description = "ours, reference or both. Default: both.")
     private Which side;
 
-    @Option(names = "--parallel", defaultValue = "16", description = "Requests under way. Default: 16.")
+    @Option(names = "--parallel", defaultValue = "16", description = "Concurrent requests. Default: 16.")
     private int parallel;
 
     @Option(
             names = "--limit",
             defaultValue = "600",
-            description = "Seconds to create in, on each side; what was made by then is measured. Default: 600.")
+            description = "Seconds that each server gets for creating; what exists by then is measured. Default: 600.")
     private int limitSeconds;
 
     @Option(
             names = "--restart-limit",
             defaultValue = "300",
-            description = "Seconds to be ready in after a restart. Default: 300.")
+            description = "Seconds to wait for readiness after a restart. Default: 300.")
     private int restartSeconds;
 
-    @Option(names = "--keep-alive", hidden = true, description = "Waits so many seconds before the restarts.")
+    @Option(names = "--keep-alive", hidden = true, description = "Seconds to wait before the restarts.")
     private int pauseSeconds;
 
     @Override

@@ -52,7 +52,7 @@ final class ShapesCommand implements Callable<Integer> {
     @Mixin
     private Selection selection;
 
-    @Option(names = "--warm-ups", defaultValue = "2", description = "Runs before the first that counts. Default: 2.")
+    @Option(names = "--warm-ups", defaultValue = "2", description = "Unmeasured warm-up runs. Default: 2.")
     private int warmUps;
 
     private final Report report = new Report();

@@ -31,7 +31,7 @@ final class SizesCommand implements Callable<Integer> {
     @Mixin
     private Selection selection;
 
-    @Option(names = "--memory", defaultValue = "4GiB", description = "Of each node. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--memory", defaultValue = "4GiB", description = "Memory of each node. Default: ${DEFAULT-VALUE}.")
     private String memory;
 
     @Option(

@@ -14,7 +14,7 @@ final class StartCommand implements Callable<Integer> {
     @Mixin
     private Servers servers;
 
-    @Option(names = "--starts", defaultValue = "20", description = "Starts of each side. Default: 20.")
+    @Option(names = "--starts", defaultValue = "20", description = "Number of starts for each server. Default: 20.")
     private int starts;
 
     @Override

@@ -26,9 +26,9 @@ import picocli.CommandLine.Option;
         name = "cluster",
         mixinStandardHelpOptions = true,
         description =
-                "Workloads under faults on three nodes with networks and disks of their own. Needs root. Ends with 1"
-                        + " when an invariant was violated, a node crashed, a fault was not proved or the cluster did"
-                        + " not recover. Gaps that are too long are told apart and fail no run.")
+                "Workloads under faults on three nodes with networks and disks of their own. Needs root."
+                + " Exits with 1 when an invariant was violated, a node crashed, a fault had no observed effect"
+                + " or the cluster did not recover. Long pauses in service are reported but do not fail a run.")
 final class ClusterCommand implements Callable<Integer> {
     @Mixin
     private Place place;
@@ -39,7 +39,7 @@ final class ClusterCommand implements Callable<Integer> {
     @Option(names = "--seconds", defaultValue = "60", description = "Seconds of faults in a run. Default: 60.")
     private int seconds;
 
-    @Option(names = "--seed", description = "Repeats a draw. Default: another each time.")
+    @Option(names = "--seed", description = "Seed that selects workloads and faults. Default: random.")
     private Long seed;
 
     @Option(names = "--workload", split = ",", description = "Only these: ${COMPLETION-CANDIDATES}.")

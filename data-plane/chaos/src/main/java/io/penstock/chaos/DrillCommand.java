@@ -27,8 +27,9 @@ import picocli.CommandLine.Option;
         name = "drill",
         mixinStandardHelpOptions = true,
         description =
-                "Kills two of three nodes, sees that nothing is acknowledged, starts one of them: the time from its start"
-                        + " to a leader and to an acknowledged publish. Then the third. Needs root.")
+                "Kills two of three nodes and checks that nothing is acknowledged. Restarts one, measures the"
+                + " time until there is a leader and a publish is acknowledged, then restarts the other. Needs"
+                + " root.")
 final class DrillCommand implements Callable<Integer> {
     private static final String STREAM = "DRILL";
     private static final Duration ALONE = Duration.ofSeconds(4);
@@ -39,7 +40,7 @@ final class DrillCommand implements Callable<Integer> {
     @Mixin
     private Place place;
 
-    @Option(names = "--times", defaultValue = "5", description = "How often. Default: 5.")
+    @Option(names = "--times", defaultValue = "5", description = "Number of repetitions. Default: 5.")
     private int times;
 
     private final List<Long> listening = new ArrayList<>();

@@ -35,7 +35,7 @@ final class EdgeCommand implements Callable<Integer> {
     @Option(names = "--scenario", split = ",", description = "edge, hub, kill or restart. Default: all.")
     private List<Scenario> scenarios = List.of(Scenario.values());
 
-    @Option(names = "--seconds", defaultValue = "60", description = "How long the fault lasts. Default: 60.")
+    @Option(names = "--seconds", defaultValue = "60", description = "Seconds that the fault lasts. Default: 60.")
     private int seconds;
 
     @Option(names = "--rate", defaultValue = "200", description = "Messages a second each way, at most. Default: 200.")

@@ -26,9 +26,9 @@ import picocli.CommandLine.Option;
         name = "failover",
         mixinStandardHelpOptions = true,
         description =
-                "Longest gap between acknowledgements of synchronous publishers when the stream's leader is killed,"
-                        + " and when its host is cut off. Ends with 1 when an invariant was violated, with 3 when"
-                        + " an aim for the gap was missed. Needs root.")
+                "Longest gap between acknowledgements of synchronous publishers when the stream's leader is"
+                + " killed, and when its host is cut off. Exits with 1 when an invariant was violated, with 3"
+                + " when an aim for the gap was missed. Needs root.")
 final class FailoverCommand implements Callable<Integer> {
     /** Not 2, which says that the command line is wrong. */
     private static final int MISSED = 3;
@@ -36,7 +36,7 @@ final class FailoverCommand implements Callable<Integer> {
     @Mixin
     private Place place;
 
-    @Option(names = "--times", defaultValue = "5", description = "How often each. Default: 5.")
+    @Option(names = "--times", defaultValue = "5", description = "Repetitions of each fault. Default: 5.")
     private int times;
 
     @Override

@@ -15,7 +15,8 @@ public final class Place {
             names = "--jetstream",
             defaultValue = "",
             description =
-                    "More of the jetstream block, for instance \"sync_interval: always\". Our server gets loops: 3 unless this sets it.")
+                    "Extra settings for the jetstream block, for instance \"sync_interval: always\". Our server"
+                + " gets loops: 3 unless this sets it.")
     private String jetStream;
 
     @Option(names = "--work", description = "Folder of disks and logs. Default: a new one in the temporary folder.")

@@ -28,7 +28,7 @@ final class RegionsCommand implements Callable<Integer> {
     @Option(
             names = "--seconds",
             defaultValue = "20",
-            description = "How long the region stays dead after the promotion. Default: 20.")
+            description = "Seconds that the region stays down after the promotion. Default: 20.")
     private int seconds;
 
     @Option(

@@ -66,7 +66,7 @@ public final class Main implements Callable<Integer> {
     @Option(names = "--replicas", paramLabel = "N", description = "Replicas at the target. Default: as at the origin.")
     private Integer replicas;
 
-    @Option(names = "--ignore-limits", description = "Go on although the account's limits seem too low.")
+    @Option(names = "--ignore-limits", description = "Continue even if the account's limits seem too low.")
     private boolean ignoreLimits;
 
     @Option(
@@ -88,7 +88,8 @@ public final class Main implements Callable<Integer> {
             names = "--out",
             paramLabel = "FOLDER",
             defaultValue = ".",
-            description = "Where move-in.conf is written when the command cannot include it. Default: here.")
+            description = "Where move-in.conf is written when the command cannot include it. Default: the current"
+                + " folder.")
     private Path folder;
 
     @Option(
@@ -102,7 +103,7 @@ public final class Main implements Callable<Integer> {
             names = "--timeout",
             paramLabel = "TIME",
             defaultValue = "30s",
-            description = "How long a server may not answer, or a mirror stand still. Default: 30s.")
+            description = "How long to wait for a server's answer or a mirror's progress. Default: 30s.")
     private Duration timeout;
 
     @Option(

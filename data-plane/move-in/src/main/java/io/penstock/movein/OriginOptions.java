@@ -18,28 +18,28 @@ final class OriginOptions {
             description = "A context of the nats command. The other --from options override it.")
     private String context;
 
-    @Option(names = "--from-creds", paramLabel = "FILE", description = "A creds file.")
+    @Option(names = "--from-creds", paramLabel = "FILE", description = "The credentials file for the origin.")
     private Path creds;
 
     @Option(names = "--from-nkey", paramLabel = "FILE", description = "A file with a user's seed.")
     private Path nkey;
 
-    @Option(names = "--from-user", paramLabel = "NAME", description = "A user.")
+    @Option(names = "--from-user", paramLabel = "NAME", description = "The user name at the origin.")
     private String user;
 
-    @Option(names = "--from-password", paramLabel = "TEXT", description = "Its password, or set MOVE_IN_PASSWORD.")
+    @Option(names = "--from-password", paramLabel = "TEXT", description = "The password of --from-user, or set MOVE_IN_PASSWORD.")
     private String password = System.getenv("MOVE_IN_PASSWORD");
 
     @Option(names = "--from-token", paramLabel = "TEXT", description = "A token, or set MOVE_IN_TOKEN.")
     private String token = System.getenv("MOVE_IN_TOKEN");
 
-    @Option(names = "--from-ca", paramLabel = "FILE", description = "The authority of the origin's certificate.")
+    @Option(names = "--from-ca", paramLabel = "FILE", description = "The CA file that verifies the origin's certificate.")
     private Path ca;
 
     @Option(names = "--from-cert", paramLabel = "FILE", description = "A client certificate.")
     private Path certificate;
 
-    @Option(names = "--from-key", paramLabel = "FILE", description = "Its key.")
+    @Option(names = "--from-key", paramLabel = "FILE", description = "The private key of --from-cert.")
     private Path key;
 
     @Option(names = "--from-tls-first", description = "The origin has handshake_first.")

@@ -19,7 +19,7 @@ final class TargetOptions {
             description = "A credential that may do everything in the target's account.")
     private Path creds;
 
-    @Option(names = "--to-ca", paramLabel = "FILE", description = "The authority of the target's certificate.")
+    @Option(names = "--to-ca", paramLabel = "FILE", description = "The CA file that verifies the target's certificate.")
     private Path ca;
 
     @Option(names = "--to-tls-first", description = "The target's client port has handshake_first.")

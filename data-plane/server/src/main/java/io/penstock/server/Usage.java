@@ -15,49 +15,57 @@ final class Usage {
                 -ms, --https_port PORT           port for monitoring over HTTPS
                 -c, --config FILE                configuration file; flags override it
                 -t                               check the configuration and exit
-                --test_reload FILE               with -t: whether a running server could change to this file
+                --test_reload FILE               with -t: check that a running server could reload this file
                                                  (exit code 3 when it needs a restart)
                 -sl, --signal COMMAND[=PID]      send a signal to a running server: ldm, stop, quit, term,
                                                  reopen, reload; PID is a process id or a pid file
-                --client_advertise HOST:PORT     address told to clients instead of our own
+                --client_advertise HOST:PORT     address to advertise to clients
                 --ports_file_dir DIR             write EXECUTABLE_PID.ports with the ports in use there
 
             Logging
                 -l, --log FILE                   log file instead of standard error
                 -s, --syslog                     log to the syslog of this machine
                 -r, --remote_syslog URL          log to udp://HOST:PORT, tcp://HOST:PORT or unix:///PATH
-                -T, --logtime                    time in front of each line (default true)
+                -T, --logtime                    timestamp each line (default true)
                 --logtime_utc                    time in UTC (default false)
-                -D, --debug                      debug lines
-                -V, --trace                      protocol lines
-                -VV                              protocol lines, of the system account too
-                -DV                              debug and protocol lines
-                -DVV                             debug and all protocol lines
+                -D, --debug                      log debug messages
+                -V, --trace                      trace the protocol
+                -VV                              trace the protocol, including the system account
+                -DV                              same as -D -V
+                -DVV                             same as -D -VV
                 --log_size_limit BYTES           size at which the log file is rotated
                 --max_traced_msg_len BYTES       longest text of a traced message (default unlimited)
 
             JetStream
                 -js, --jetstream                 turn JetStream on
-                -sd, --store_dir DIR             where its data is kept
+                -sd, --store_dir DIR             directory for JetStream's data
 
             Authorization
-                --user NAME                      user that clients must be
-                --pass PASSWORD                  its password
-                --auth TOKEN                     token that clients must show
+                --user NAME                      user name required of clients
+                --pass PASSWORD                  password required of clients
+                --auth TOKEN                     token required of clients
 
             TLS
                 --tls                            TLS for clients, without asking for their certificates
                 --tlscert FILE                   certificate of the server
                 --tlskey FILE                    its private key
                 --tlsverify                      TLS for clients, who must show a certificate (true, false, optional)
-                --tlscacert FILE                 authorities for certificates of clients
+                --tlscacert FILE                 CA file that verifies client certificates
+
+            Cluster
+                --cluster URL                    address to listen on for routes
+                --cluster_name NAME              name of the cluster
+                --cluster_advertise HOST:PORT    address to advertise to other nodes
+                --routes URL,...                 nodes to connect to
+                --no_advertise                   do not advertise the nodes' addresses to clients
+                --connect_retries N              retries of a route to a discovered node
 
             Common
                 -h, --help                       this text
                 -v, --version                    version
                 --help_tls                       more on TLS
 
-            Flags are written with one dash or two; a value stands behind a space or '='.
+            Flags are written with one dash or two; a value follows a space or '='.
             """;
 
     static final String TLS_TEXT = """

@@ -19,16 +19,18 @@ public final class AccountServiceOptions {
     @Option(
             names = "--url",
             paramLabel = "URL",
-            description = "account-service, or its replicas separated by commas. Default: account-service.url.")
+            description = "The URL of account-service, or those of its replicas separated by commas. Default:"
+                + " account-service.url.")
     private String url;
 
-    @Option(names = "--ca", paramLabel = "FILE", description = "The authority of its certificate. Default: ca-file.")
+    @Option(names = "--ca", paramLabel = "FILE", description = "The CA file that verifies account-service's certificate. Default: ca-file.")
     private Path caFile;
 
     @Option(
             names = "--secret-file",
             paramLabel = "FILE",
-            description = "Holds the operator's secret, which trust fetch does not need. Default: operator-secret.")
+            description = "The file with the operator's secret, which trust fetch does not need. Default:"
+                + " operator-secret.")
     private Path secretFile;
 
     public AccountServiceClient asOperator() {

@@ -17,7 +17,7 @@ final class VerifyCommand implements Callable<Integer> {
     @Mixin
     private BackupOptions options;
 
-    @Option(names = "--backup", paramLabel = "ID", description = "Default: the newest that was finished.")
+    @Option(names = "--backup", paramLabel = "ID", description = "The backup to verify. Default: the newest finished one.")
     private String id;
 
     @Override

@@ -28,7 +28,7 @@ public final class ClusterCommand {
         @Mixin
         private AccountServiceOptions service;
 
-        @Option(names = "--region", paramLabel = "NAME", description = "Needed if there are several regions.")
+        @Option(names = "--region", paramLabel = "NAME", description = "The region to act on. Required if there are several.")
         private String region = "";
 
         JsonNode send(String action, String node) throws IOException {
@@ -61,7 +61,7 @@ public final class ClusterCommand {
         say("The balancer is paused. Running moves finish. Lost nodes are not replaced until you resume it.");
     }
 
-    @Command(name = "resume", description = "Ends a pause.")
+    @Command(name = "resume", description = "Lets a paused balancer start moves again.")
     void resume(@Mixin Target target) throws IOException {
         target.send("resume", "");
         say("The balancer is running.");

@@ -15,7 +15,8 @@ public final class SettingsOptions {
             names = "--config",
             paramLabel = "FILE",
             description =
-                    "The settings. Default: PENSTOCK_ADMIN_CONFIG. Variables PENSTOCK_ADMIN_... win over the file.")
+                    "The settings file. Default: PENSTOCK_ADMIN_CONFIG. Variables PENSTOCK_ADMIN_... override the"
+                + " file.")
     private Path config;
 
     @Option(names = "--home", paramLabel = "DIR", description = "Works on the local stack in this folder.")

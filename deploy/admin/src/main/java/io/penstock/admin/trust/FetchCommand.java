@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "fetch",
         description =
-                "Writes operator.conf and metering.conf for a node. While account-service is away, existing files stay and the command succeeds.")
+                "Writes operator.conf and metering.conf for a node. While account-service is unreachable,"
+                + " existing files stay and the command succeeds.")
 final class FetchCommand implements Callable<Integer> {
     /** A node that has files must not wait long for a service that may be waiting for the node's machine. */
     private static final Duration WAIT_WITH_FILES = Duration.ofSeconds(10);
