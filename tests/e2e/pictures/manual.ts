@@ -8,7 +8,7 @@ const SEARCH = encodeURIComponent('json.total > 300 && subject == "orders.eu.pai
 /** Each picture is taken once its page shows the text. */
 const PICTURES = [
   { name: 'advisor', path: '/advisor', text: 'A failing message is retried for ever' },
-  { name: 'overview', path: '?range=1h', text: /\d min behind/ },
+  { name: 'overview', path: '', text: /\d min behind/ },
   { name: 'search', path: `/streams/ORDERS?cel=true&q=${SEARCH}`, text: /"product"/ },
 ];
 
@@ -18,6 +18,7 @@ test('takes the pictures of the README and the manual from the demo', async ({ p
     await page.goto(account + path);
     await expect(page.getByText(text).first()).toBeVisible();
     await expect(page.locator('[aria-busy="true"]')).toHaveCount(0);
+    await expect(page.getByText('measuring the rate')).toHaveCount(0);
     await page.screenshot({ path: join(root, 'docs', 'images', `${name}.png`), animations: 'disabled' });
   }
 });

@@ -13,7 +13,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
-import io.penstock.localstack.access.FirstToken;
+import io.penstock.localstack.access.Tenant;
 import io.penstock.localstack.access.LocalAccess;
 import io.penstock.localstack.home.Ports;
 import io.penstock.localstack.process.Detached;
@@ -62,8 +62,8 @@ class TlsStackTest {
         secure = new TestingSecureStack(folder);
         secure.start();
         ports = secure.stack.ports();
-        access = new FirstToken(URI.create(secure.consoleUrl()), URI.create(secure.stack.mailUrl()))
-                .make(secure.stack.secrets().staffLogin());
+        access = Tenant.signUp(URI.create(secure.consoleUrl()), URI.create(secure.stack.mailUrl()), "terraform", "Terraform")
+                .createToken(secure.stack.secrets().staffLogin());
         String project = call(request("/orgs/" + access.organization() + "/projects"))
                 .at("/data/0/id")
                 .asText();
