@@ -3,6 +3,7 @@ package catalog
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/penstock/terraform-provider-penstock/internal/api"
 	"github.com/penstock/terraform-provider-penstock/internal/check"
@@ -31,14 +32,14 @@ var KvBucket = &engine.Kind{
 	Plan:         planKvBucket,
 	Amend:        amendStorage,
 	GuardDestroy: guardBucket("kv", "values"),
-	Attrs: append(bucketAttrs("kv bucket"),
-		kind.Attr{Name: "history", Type: kind.Int, Mode: kind.Follow, Unset: int64(1), Removes: true, Min: 1, Max: 64, Doc: "Values kept of each key; the server's default is 1"},
-		unset(size("max_value_size", "Largest value; -1 is the account's limit"), unlimitedSize),
-		unset(duration("limit_marker_ttl", "Life of the markers that expiry leaves; `0s` for none"), "0s"),
+	Attrs: bucketAttrs("kv bucket", kvBucketFields, []kind.Attr{
+		{Name: "history", Doc: "Values kept of each key; the server's default is 1"},
+		{Name: "max_value_size", Doc: "Largest value; -1 is the account's limit"},
+		{Name: "limit_marker_ttl", Doc: "Life of the markers that expiry leaves; `0s` for none"},
 		mirror("The bucket that this one is a copy of", copyBucket),
-		kind.Attr{Name: "sources", Type: kind.Objects, Mode: kind.Follow, Doc: "Buckets whose values it takes over", Attrs: source()},
+		{Name: "sources", Doc: "Buckets whose values it takes over", Attrs: source()},
 		republish(),
-	),
+	}),
 }
 
 // ObjectBucket keeps files.
@@ -60,23 +61,14 @@ var ObjectBucket = &engine.Kind{
 	Plan:         underCeiling,
 	Amend:        amendStorage,
 	GuardDestroy: guardBucket("objects", "bytes"),
-	Attrs:        append(bucketAttrs("object bucket"), kind.Attr{Name: "sealed", Type: kind.Bool, Mode: kind.Computed, Doc: "Whether nothing can be added any more"}),
+	Attrs:        append(bucketAttrs("object bucket", objectBucketFields, nil), kind.Attr{Name: "sealed", Type: kind.Bool, Mode: kind.Computed, Doc: "Whether nothing can be added any more"}),
 }
 
-func bucketAttrs(what string) []kind.Attr {
-	return []kind.Attr{
+func bucketAttrs(what string, fields, notes []kind.Attr) []kind.Attr {
+	return slices.Concat([]kind.Attr{
 		{Name: "id", Type: kind.String, Mode: kind.Computed, Doc: "`<account id>/<name>`"},
 		account(kind.Refused, what),
-		{Name: "name", Type: kind.String, Mode: kind.Required, Change: kind.Refused, Remedy: copyBucket, Check: check.BucketName, Doc: "Name, unique among the account's buckets of this kind"},
-		description(),
-		refused(unset(oneOf("storage", "Where the contents are kept", "file", "memory"), "file"), copyBucket),
-		{Name: "num_replicas", Type: kind.Int, Mode: kind.Follow, Unset: kind.ByServer, Min: 1, Max: 5, Doc: "Copies: 1, 3 or 5; by default the project's `default_replicas`. An explicit 1 is allowed below its `min_replicas`. Changing it keeps the contents"},
-		removes(unset(size("max_bytes", "Bytes of the whole bucket; -1 is unlimited"), unlimitedSize)),
-		removes(unset(duration("ttl", "Life of its contents; `0s` is for ever"), "0s")),
-		boolean("compression", "Whether it is compressed on disk"),
-		placement(),
-		metadata(),
-		protection("the bucket"),
+	}, fromAPI(fields, copyBucket, slices.Concat(bucketNotes, notes)), []kind.Attr{
 		{Name: "force_destroy", Type: kind.Bool, Mode: kind.Follow, Local: true, Default: false, Doc: "Lets a destroy delete a bucket that has contents"},
 		permanent(),
 		replaceDeleted(),
@@ -84,7 +76,20 @@ func bucketAttrs(what string) []kind.Attr {
 		{Name: "stream_name", Type: kind.String, Mode: kind.Computed, Doc: "Name of the stream that carries it"},
 		createdAt(),
 		timeouts(),
-	}
+	})
+}
+
+var bucketNotes = []kind.Attr{
+	{Name: "name", Check: check.BucketName, Doc: "Name, unique among the account's buckets of this kind"},
+	description(),
+	{Name: "storage", Doc: "Where the contents are kept"},
+	{Name: "num_replicas", Doc: "Copies: 1, 3 or 5; by default the project's `default_replicas`. An explicit 1 is allowed below its `min_replicas`. Changing it keeps the contents"},
+	{Name: "max_bytes", Doc: "Bytes of the whole bucket; -1 is unlimited"},
+	{Name: "ttl", Doc: "Life of its contents; `0s` is for ever"},
+	{Name: "compression", Doc: "Whether it is compressed on disk"},
+	placement(),
+	metadata(),
+	protection("the bucket"),
 }
 
 func planKvBucket(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {

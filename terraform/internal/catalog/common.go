@@ -177,11 +177,6 @@ func restricts(a kind.Attr) kind.Attr {
 	return a
 }
 
-func removes(a kind.Attr) kind.Attr {
-	a.Removes = true
-	return a
-}
-
 // changes tells whether the plan of an existing object changes an attribute.
 func changes(step *engine.PlanStep, name string) bool {
 	a, ok := kind.Find(step.Kind.Attrs, name)

@@ -3,6 +3,7 @@ package catalog
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/penstock/terraform-provider-penstock/internal/api"
@@ -38,56 +39,60 @@ var Stream = &engine.Kind{
 }
 
 func streamAttrs() []kind.Attr {
-	return []kind.Attr{
+	return slices.Concat([]kind.Attr{
 		{Name: "id", Type: kind.String, Mode: kind.Computed, Doc: "`<account id>/<name>`"},
 		account(kind.Refused, "stream"),
-		{Name: "name", Type: kind.String, Mode: kind.Required, Change: kind.Refused, Remedy: copyStream, Check: check.StreamName, Doc: "Name, unique in the account"},
-		description(),
-		unset(subjects("subjects", "Subjects whose messages it keeps; the server's default is its name. No other stream of the account may have them"), kind.ByServer),
-		removes(unset(oneOf("retention", "When messages go: by limits alone, when no consumer wants them any more, or when one has acknowledged them. To and from `workqueue` there is no change in place", "limits", "interest", "workqueue"), "limits")),
-		refused(unset(oneOf("storage", "Where messages are kept", "file", "memory"), "file"), copyStream),
-		{Name: "num_replicas", Type: kind.Int, Mode: kind.Follow, Unset: kind.ByServer, Min: 1, Max: 5, Doc: "Copies: 1, 3 or 5; by default the project's `default_replicas`. An explicit 1 is allowed below its `min_replicas`. Changing it keeps the messages"},
-		{Name: "max_consumers", Type: kind.Int, Mode: kind.Follow, Unset: unlimited, Doc: "Consumers at a time; -1 is unlimited"},
-		removes(unset(number("max_msgs", "Messages; -1 is unlimited"), unlimited)),
-		removes(unset(number("max_msgs_per_subject", "Messages of each subject; -1 is unlimited"), unlimited)),
-		removes(unset(size("max_bytes", "Bytes of all messages; -1 is unlimited"), unlimitedSize)),
-		removes(unset(duration("max_age", "Life of a message; `0s` is unlimited"), "0s")),
-		unset(size("max_msg_size", "Largest message; -1 is the account's limit"), unlimitedSize),
-		unset(oneOf("discard", "What happens at a limit: the oldest messages go, or new ones are refused", "old", "new"), "old"),
-		boolean("discard_new_per_subject", "With `discard = \"new\"`: refuse at `max_msgs_per_subject` too"),
-		unset(duration("duplicate_window", "How long message ids are remembered; at most max_age"), kind.ByServer),
-		unset(oneOf("compression", "How messages are kept on disk", "none", "s2"), "none"),
-		boolean("no_ack", "Publishers get no acknowledgement"),
-		{Name: "sealed", Type: kind.Bool, Mode: kind.Follow, Change: kind.OneWay, Remedy: oneWay, Doc: "Nothing can be added or deleted any more"},
-		{Name: "deny_delete", Type: kind.Bool, Mode: kind.Follow, Change: kind.OneWay, Remedy: oneWay, Doc: "Single messages cannot be deleted"},
-		{Name: "deny_purge", Type: kind.Bool, Mode: kind.Follow, Change: kind.OneWay, Remedy: oneWay, Doc: "The stream cannot be purged"},
-		boolean("allow_rollup_hdrs", "A message may replace all earlier ones by the header `Nats-Rollup`"),
-		boolean("allow_direct", "Messages can be read from any replica"),
-		boolean("mirror_direct", "A mirror answers direct reads of its origin"),
-		{Name: "allow_msg_ttl", Type: kind.Bool, Mode: kind.Follow, Change: kind.OneWay, Remedy: oneWay, Doc: "A message may carry its own life in the header `Nats-TTL`"},
-		duration("subject_delete_marker_ttl", "Life of the markers that expiry leaves; needs allow_msg_ttl"),
-		boolean("allow_atomic", "Batches that are stored whole or not at all"),
-		boolean("allow_batched", "Fast batches"),
-		refused(boolean("allow_msg_counter", "Each subject is a counter, and messages add to it by the header `Nats-Incr`"), copyStream),
-		{Name: "allow_msg_schedules", Type: kind.Bool, Mode: kind.Follow, Change: kind.OneWay, Remedy: oneWay, Doc: "A message with the header `Nats-Schedule` makes the stream store others at given times. Turns `allow_rollup_hdrs` on"},
-		refused(unset(oneOf("persist_mode", "When an acknowledgement is given: after the disk has it, or before", "default", "async"), "default"), copyStream),
-		refused(kind.Attr{Name: "first_seq", Type: kind.Sequence, Mode: kind.Follow, Doc: "Sequence of the first message"}, copyStream),
-		placement(),
-		mirror("The stream that this one is a copy of; excludes `subjects` and `sources`", copyStream),
-		{Name: "sources", Type: kind.Objects, Mode: kind.Follow, Doc: "Streams whose messages it takes over", Attrs: source()},
-		{Name: "subject_transform", Type: kind.Object, Mode: kind.Follow, Doc: "Changes subjects as messages come in", Attrs: transform()},
-		republish(),
-		{Name: "consumer_limits", Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, Doc: "Limits and defaults of its consumers", Attrs: []kind.Attr{
-			duration("inactive_threshold", "Longest time a consumer lives unused"),
-			number("max_ack_pending", "Largest `max_ack_pending`"),
-		}},
-		metadata(),
-		protection("the stream"),
+	}, fromAPI(streamFields, copyStream, streamNotes), []kind.Attr{
 		{Name: "force_destroy", Type: kind.Bool, Mode: kind.Follow, Local: true, Default: false, Doc: "Lets a destroy delete a stream that has or had messages"},
 		permanent(),
 		replaceDeleted(),
 		destructive("stream"),
-	}
+	})
+}
+
+var streamNotes = []kind.Attr{
+	{Name: "name", Check: check.StreamName, Doc: "Name, unique in the account"},
+	description(),
+	{Name: "subjects", Type: kind.Set, Check: check.Subject, Doc: "Subjects whose messages it keeps; the server's default is its name. No other stream of the account may have them"},
+	{Name: "retention", Doc: "When messages go: by limits alone, when no consumer wants them any more, or when one has acknowledged them. To and from `workqueue` there is no change in place"},
+	{Name: "storage", Doc: "Where messages are kept"},
+	{Name: "num_replicas", Doc: "Copies: 1, 3 or 5; by default the project's `default_replicas`. An explicit 1 is allowed below its `min_replicas`. Changing it keeps the messages"},
+	{Name: "max_consumers", Doc: "Consumers at a time; -1 is unlimited"},
+	{Name: "max_msgs", Doc: "Messages; -1 is unlimited"},
+	{Name: "max_msgs_per_subject", Doc: "Messages of each subject; -1 is unlimited"},
+	{Name: "max_bytes", Doc: "Bytes of all messages; -1 is unlimited"},
+	{Name: "max_age", Doc: "Life of a message; `0s` is unlimited"},
+	{Name: "max_msg_size", Doc: "Largest message; -1 is the account's limit"},
+	{Name: "discard", Doc: "What happens at a limit: the oldest messages go, or new ones are refused"},
+	{Name: "discard_new_per_subject", Doc: "With `discard = \"new\"`: refuse at `max_msgs_per_subject` too"},
+	{Name: "duplicate_window", Doc: "How long message ids are remembered; at most max_age"},
+	{Name: "compression", Doc: "How messages are kept on disk"},
+	{Name: "no_ack", Doc: "Publishers get no acknowledgement"},
+	{Name: "sealed", Doc: "Nothing can be added or deleted any more"},
+	{Name: "deny_delete", Doc: "Single messages cannot be deleted"},
+	{Name: "deny_purge", Doc: "The stream cannot be purged"},
+	{Name: "allow_rollup_hdrs", Doc: "A message may replace all earlier ones by the header `Nats-Rollup`"},
+	{Name: "allow_direct", Doc: "Messages can be read from any replica"},
+	{Name: "mirror_direct", Doc: "A mirror answers direct reads of its origin"},
+	{Name: "allow_msg_ttl", Doc: "A message may carry its own life in the header `Nats-TTL`"},
+	{Name: "subject_delete_marker_ttl", Doc: "Life of the markers that expiry leaves; needs allow_msg_ttl"},
+	{Name: "allow_atomic", Doc: "Batches that are stored whole or not at all"},
+	{Name: "allow_batched", Doc: "Fast batches"},
+	{Name: "allow_msg_counter", Doc: "Each subject is a counter, and messages add to it by the header `Nats-Incr`"},
+	{Name: "allow_msg_schedules", Doc: "A message with the header `Nats-Schedule` makes the stream store others at given times. Turns `allow_rollup_hdrs` on"},
+	{Name: "persist_mode", Doc: "When an acknowledgement is given: after the disk has it, or before"},
+	{Name: "first_seq", Doc: "Sequence of the first message"},
+	placement(),
+	mirror("The stream that this one is a copy of; excludes `subjects` and `sources`", copyStream),
+	{Name: "sources", Doc: "Streams whose messages it takes over", Attrs: source()},
+	{Name: "subject_transform", Doc: "Changes subjects as messages come in", Attrs: transform()},
+	republish(),
+	{Name: "consumer_limits", Doc: "Limits and defaults of its consumers", Attrs: []kind.Attr{
+		{Name: "inactive_threshold", Doc: "Longest time a consumer lives unused"},
+		{Name: "max_ack_pending", Doc: "Largest `max_ack_pending`"},
+	}},
+	metadata(),
+	protection("the stream"),
 }
 
 const oneWay = "Add another stream without it and switch to that."
@@ -103,14 +108,14 @@ func replaceDeleted() kind.Attr {
 }
 
 func placement() kind.Attr {
-	return kind.Attr{Name: "placement", Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, Doc: "Where its replicas lie", Attrs: []kind.Attr{
-		text("cluster", "The region. It must be among the account's `regions`, and cannot be changed; default: the account's home"),
-		{Name: "tags", Type: kind.List, Mode: kind.Follow, Doc: "Tags that a server must have"},
+	return kind.Attr{Name: "placement", Doc: "Where its replicas lie", Attrs: []kind.Attr{
+		{Name: "cluster", Doc: "The region. It must be among the account's `regions`, and cannot be changed; default: the account's home"},
+		{Name: "tags", Doc: "Tags that a server must have"},
 	}}
 }
 
 func mirror(doc, remedy string) kind.Attr {
-	return kind.Attr{Name: "mirror", Type: kind.Object, Mode: kind.Follow, Change: kind.Refused, Droppable: true,
+	return kind.Attr{Name: "mirror", Droppable: true,
 		Remedy: "Delete `mirror` to promote it in place. For another origin: " + remedy,
 		Doc:    doc + ". Deleting it promotes the mirror in place", Attrs: source()}
 }
@@ -140,37 +145,36 @@ func planPromotion(step *engine.PlanStep) {
 	}
 }
 
-// source fields are the configuration's alone, since they lie in lists.
 func source() []kind.Attr {
 	return []kind.Attr{
-		{Name: "name", Type: kind.String, Mode: kind.Required, Check: check.StreamName, Doc: "Name of the stream"},
-		{Name: "opt_start_seq", Type: kind.Sequence, Mode: kind.Optional, Doc: "First sequence to take"},
-		{Name: "opt_start_time", Type: kind.Time, Mode: kind.Optional, Doc: "Time of the first message to take"},
-		{Name: "filter_subject", Type: kind.String, Mode: kind.Optional, Check: check.Subject, Doc: "Only messages of these subjects"},
-		{Name: "subject_transforms", Type: kind.Objects, Mode: kind.Optional, Doc: "Changes of subjects on the way", Attrs: transform()},
-		{Name: "external", Type: kind.Object, Mode: kind.Optional, Doc: "A stream of another account: the `external` of a `penstock_stream_share`", Attrs: []kind.Attr{
-			{Name: "api", Type: kind.String, Mode: kind.Required, Doc: "Prefix of the imported JetStream API"},
-			{Name: "deliver", Type: kind.String, Mode: kind.Optional, Doc: "Prefix of the imported deliver subjects"},
+		{Name: "name", Check: check.StreamName, Doc: "Name of the stream"},
+		{Name: "opt_start_seq", Doc: "First sequence to take"},
+		{Name: "opt_start_time", Doc: "Time of the first message to take"},
+		{Name: "filter_subject", Check: check.Subject, Doc: "Only messages of these subjects"},
+		{Name: "subject_transforms", Doc: "Changes of subjects on the way", Attrs: transform()},
+		{Name: "external", Doc: "A stream of another account: the `external` of a `penstock_stream_share`", Attrs: []kind.Attr{
+			{Name: "api", Doc: "Prefix of the imported JetStream API"},
+			{Name: "deliver", Doc: "Prefix of the imported deliver subjects"},
 		}},
-		{Name: "consumer", Type: kind.Object, Mode: kind.Optional, Doc: "A consumer made beforehand to source with", Attrs: []kind.Attr{
-			{Name: "name", Type: kind.String, Mode: kind.Optional, Doc: "Its name"},
-			{Name: "deliver_subject", Type: kind.String, Mode: kind.Optional, Doc: "Its deliver subject"},
+		{Name: "consumer", Doc: "A consumer made beforehand to source with", Attrs: []kind.Attr{
+			{Name: "name", Doc: "Its name"},
+			{Name: "deliver_subject", Doc: "Its deliver subject"},
 		}},
 	}
 }
 
 func transform() []kind.Attr {
 	return []kind.Attr{
-		{Name: "src", Type: kind.String, Mode: kind.Required, Doc: "Filter of subjects"},
-		{Name: "dest", Type: kind.String, Mode: kind.Required, Doc: "New subject, with `{{wildcard(1)}}` for wildcards"},
+		{Name: "src", Doc: "Filter of subjects"},
+		{Name: "dest", Doc: "New subject, with `{{wildcard(1)}}` for wildcards"},
 	}
 }
 
 func republish() kind.Attr {
-	return kind.Attr{Name: "republish", Type: kind.Object, Mode: kind.Follow, Doc: "Publishes every stored message again", Attrs: []kind.Attr{
-		{Name: "src", Type: kind.String, Mode: kind.Follow, Doc: "Filter of subjects"},
-		{Name: "dest", Type: kind.String, Mode: kind.Required, Doc: "New subject"},
-		boolean("headers_only", "Without payloads"),
+	return kind.Attr{Name: "republish", Doc: "Publishes every stored message again", Attrs: []kind.Attr{
+		{Name: "src", Doc: "Filter of subjects"},
+		{Name: "dest", Doc: "New subject"},
+		{Name: "headers_only", Doc: "Without payloads"},
 	}}
 }
 

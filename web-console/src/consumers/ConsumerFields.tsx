@@ -11,6 +11,8 @@ import { MetadataField, NameField } from '../streams/SharedFields';
 import { SubjectInput } from '../streams/SubjectInput';
 import { Acknowledgement, Lifetime, PullOrPush } from './ConsumerFieldsMore';
 import { PercentField, SequenceField, TimeField } from '../ui/TypedFields';
+import { TITLED_CONSUMER_FIELDS } from '../lib/titled-fields';
+import { TitledFields } from '../ui/TitledFields';
 
 export type ConsumerFormApi = UseFormReturnType<ConsumerForm & Record<string, unknown>>;
 
@@ -133,6 +135,7 @@ export function ConsumerFields({ form, streamName, stream, taken, editing }: Pro
       <Acknowledgement form={form} editing={editing} />
       <PullOrPush form={form} editing={editing} example={values.filters[0] ?? kept[0]} />
       <Lifetime form={form} editing={editing} streamReplicas={stream?.num_replicas ?? 1} />
+      <TitledFields fields={TITLED_CONSUMER_FIELDS} form={form} editing={editing} />
     </>
   );
 }

@@ -10,9 +10,10 @@ import { durationField, durationsWords, readDuration, readDurations } from '../l
 import { aboveZero, allRead, andThen, EMPTY, NOT_READ_YET, problemsOf, type Reading, required, value, valueOf, wrong } from '../lib/typed/reading';
 import { readSize } from '../lib/typed/size';
 import { readTime, timeWords } from '../lib/typed/time';
+import { fromTitled, TITLED_CONSUMER_FIELDS, type TitledForm, titledReadings, toTitled } from '../lib/titled-fields';
 
 /** What the consumer form edits; amounts are text as typed, empty means the default. */
-export interface ConsumerForm {
+export interface ConsumerForm extends TitledForm {
   /** Not edited; the default dead-letter subject has it. */
   stream: string;
   name: string;
@@ -114,6 +115,7 @@ export function consumerReadings(form: ConsumerForm) {
   const pull = form.type === 'pull';
   const ackWait = andThen(readDuration(form.ackWait, form.ackWaitUnit), (ms) => (ms > 0 ? value(ms) : wrong('The wait is more than zero.')));
   return {
+    ...titledReadings(TITLED_CONSUMER_FIELDS, form),
     startSeq: when(form.deliver === 'by_start_sequence', readSequence(form.startSeq)),
     startTime: when(form.deliver === 'by_start_time', readTime(form.startTime, currentClock())),
     ackWait: when(acked, required(ackWait, 'A time to wait is needed.')),
@@ -206,6 +208,7 @@ export function toConsumer(form: ConsumerForm): ConsumerCreate {
     ...(form.replicas === '0' ? {} : { num_replicas: Number(form.replicas) }),
     ...(form.memory ? { mem_storage: true } : {}),
     ...(form.type === 'pull' ? pull : push),
+    ...toTitled(TITLED_CONSUMER_FIELDS, form),
   };
 }
 
@@ -216,6 +219,7 @@ export function fromConsumer(consumer: Consumer): ConsumerForm {
   const timeout = durationField(consumer.priority_timeout, 'seconds');
   const beat = durationField(consumer.idle_heartbeat, 'seconds');
   return {
+    ...fromTitled(TITLED_CONSUMER_FIELDS, consumer),
     stream: consumer.stream_name,
     name: consumer.name,
     description: consumer.description ?? '',

@@ -1,12 +1,15 @@
 import type { ConsumerCreate, StreamCreate } from '../api/types';
 import { parseDuration } from './duration';
+import { namesOf } from '../api/field';
+import { CONSUMER_FIELDS, STREAM_FIELDS } from '../api/fields.gen';
 
-const SPANS = new Set(['max_age', 'duplicate_window', 'subject_delete_marker_ttl', 'inactive_threshold', 'ack_wait', 'max_expires', 'idle_heartbeat', 'priority_timeout']);
-const NUMBERS = new Set(['opt_start_seq', 'first_seq']);
+const FIELDS = [...STREAM_FIELDS, ...CONSUMER_FIELDS];
+const SPANS = new Set(namesOf(FIELDS, 'duration', 'durations'));
+const NUMBERS = new Set(namesOf(FIELDS, 'sequence'));
 
 /** The API writes durations and sequences as text; the broker counts nanoseconds and has numbers. */
 function toBroker(value: unknown, field = ''): unknown {
-  if (Array.isArray(value)) return value.map((entry) => (field === 'backoff' ? nanos(String(entry)) : toBroker(entry)));
+  if (Array.isArray(value)) return value.map((entry) => toBroker(entry, field));
   if (typeof value === 'object' && value !== null) {
     if (field === 'metadata') return value;
     return Object.fromEntries(Object.entries(value).map(([key, entry]) => [key, toBroker(entry, key)]));

@@ -3,6 +3,7 @@ import { render, type TerraformKind } from '../terraform/render';
 import { brokerJson, consumerMetadata, consumerToBroker, streamToBroker } from './broker-json';
 import type { CodeTab } from '../ui/Code';
 import { FLAG_A_LINE, natsCommand, shell } from './shell';
+import { TITLED_CONSUMER_FIELDS, TITLED_STREAM_FIELDS } from './titled-fields';
 
 function flags(pairs: readonly (string | null)[]): string {
   return pairs.filter((pair) => pair !== null).join(FLAG_A_LINE);
@@ -63,7 +64,7 @@ function richFlags(config: StreamCreate): (string | null)[] {
 export function streamAddCommand(stream: StreamCreate, minReplicas = 1): string {
   const metadata = { ...stream.metadata, ...singleReplica(stream.num_replicas, minReplicas) };
   const config = Object.keys(metadata).length ? { ...stream, metadata } : stream;
-  if (originsBeyondFlags(config)) return brokerRequest(`$JS.API.STREAM.CREATE.${config.name || 'NAME'}`, streamToBroker(config));
+  if (originsBeyondFlags(config) || TITLED_STREAM_FIELDS.some(({ name }) => name in config)) return brokerRequest(`$JS.API.STREAM.CREATE.${config.name || 'NAME'}`, streamToBroker(config));
   return natsCommand('stream add', [config.name || 'NAME'], [
     ...(config.subjects ?? []).map((subject) => `--subjects=${shell(subject)}`),
     config.description ? `--description=${shell(config.description)}` : null,
@@ -240,7 +241,7 @@ function consumerRichFlags(config: ConsumerCreate): (string | null)[] {
 }
 
 export function consumerAddCommand(stream: string, config: ConsumerCreate): string {
-  if (consumerBeyondFlags(config)) {
+  if (consumerBeyondFlags(config) || TITLED_CONSUMER_FIELDS.some(({ name }) => name in config)) {
     return brokerRequest(`$JS.API.CONSUMER.CREATE.${stream}.${config.name || 'NAME'}`, { stream_name: stream, config: consumerToBroker(config), action: 'create' });
   }
   const filters = config.filter_subjects ?? (config.filter_subject ? [config.filter_subject] : []);

@@ -1,9 +1,12 @@
 import { durationShort } from './duration';
 import { bytes, count } from './format';
+import { namesOf } from '../api/field';
+import { CONSUMER_FIELDS, STREAM_FIELDS } from '../api/fields.gen';
 
-const SIZES = new Set(['max_bytes', 'max_msg_size']);
-const SPANS = new Set(['max_age', 'duplicate_window', 'ack_wait', 'inactive_threshold', 'idle_heartbeat', 'max_expires', 'priority_timeout']);
-const COUNTS = new Set(['max_msgs', 'max_msgs_per_subject', 'max_consumers', 'max_ack_pending', 'max_deliver', 'max_waiting', 'max_batch']);
+const FIELDS = [...STREAM_FIELDS, ...CONSUMER_FIELDS];
+const SIZES = new Set(namesOf(FIELDS, 'size'));
+const SPANS = new Set(namesOf(FIELDS, 'duration'));
+const COUNTS = new Set(namesOf(FIELDS, 'number'));
 
 /** A configuration value in words: -1 and "0s" are no limit, sizes have units. */
 export function configValue(field: string, value: unknown): string {

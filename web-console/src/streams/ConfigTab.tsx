@@ -9,6 +9,7 @@ import { GuardedLink } from '../frame/GuardedLink';
 import { CodeTabs } from '../ui/Code';
 import { Section } from '../ui/Page';
 import { useHere } from '../frame/here';
+import { TITLED_STREAM_FIELDS } from '../lib/titled-fields';
 
 const GROUPS: [string, (keyof Stream)[]][] = [
   ['Identity', ['name', 'description', 'subjects', 'mirror', 'sources', 'subject_transform', 'metadata']],
@@ -22,6 +23,7 @@ const GROUPS: [string, (keyof Stream)[]][] = [
     ['no_ack', 'allow_direct', 'mirror_direct', 'allow_rollup_hdrs', 'allow_msg_ttl', 'allow_atomic', 'allow_batched', 'allow_msg_counter', 'allow_msg_schedules', 'republish', 'consumer_limits'],
   ],
   ['Guard rails', ['deny_delete', 'deny_purge', 'sealed']],
+  ['More settings', TITLED_STREAM_FIELDS.map((field) => field.name)],
 ];
 
 /** The configuration as the broker has it, and the code that makes the same stream. */

@@ -12,6 +12,8 @@ import { GuardRails, StorageAndBehaviour } from './StreamFieldsMore';
 import { SubjectInput } from './SubjectInput';
 import { CountField, DurationField, SizeField } from '../ui/TypedFields';
 import { OriginFields, setOrigins } from '../origins/OriginFields';
+import { TITLED_STREAM_FIELDS } from '../lib/titled-fields';
+import { TitledFields } from '../ui/TitledFields';
 
 export type StreamFormApi = UseFormReturnType<StreamForm & Record<string, unknown>>;
 
@@ -41,6 +43,7 @@ export function StreamFields({ form, others, account, editing }: Props) {
       <Retention form={form} editing={editing} />
       <StorageAndBehaviour form={form} editing={editing} />
       <GuardRails form={form} editing={editing} />
+      <TitledFields fields={TITLED_STREAM_FIELDS} form={form} editing={editing} />
     </>
   );
 }

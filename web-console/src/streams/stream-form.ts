@@ -7,9 +7,10 @@ import { readCount, readSequence } from '../lib/typed/count';
 import { readDuration } from '../lib/typed/duration';
 import { aboveZero, problemsOf, valueOf } from '../lib/typed/reading';
 import { readSize, type SizeUnit } from '../lib/typed/size';
+import { TITLED_STREAM_FIELDS, type TitledForm, titledReadings } from '../lib/titled-fields';
 
 /** What the stream form edits. Amounts are text as typed; empty means no limit, or the default. */
-export interface StreamForm extends OriginsForm {
+export interface StreamForm extends OriginsForm, TitledForm {
   name: string;
   description: string;
   metadata: string;
@@ -118,6 +119,7 @@ export type StreamErrors = Partial<Record<keyof StreamForm, string>>;
 /** The amounts of the form, read from their text. */
 export function streamReadings(form: StreamForm) {
   return {
+    ...titledReadings(TITLED_STREAM_FIELDS, form),
     maxAge: aboveZero(readDuration(form.maxAge, form.maxAgeUnit), 'An age'),
     maxBytes: aboveZero(readSize(form.maxBytes, form.maxBytesUnit), 'A size'),
     maxMsgs: aboveZero(readCount(form.maxMsgs), 'A number of messages'),

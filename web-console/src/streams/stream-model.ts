@@ -10,6 +10,7 @@ import { countText } from '../lib/typed/count';
 import { durationField } from '../lib/typed/duration';
 import { allRead, NOT_READ_YET, valueOf } from '../lib/typed/reading';
 import { sizeField } from '../lib/typed/size';
+import { fromTitled, TITLED_STREAM_FIELDS, toTitled } from '../lib/titled-fields';
 
 export { EMPTY_STREAM, type StreamErrors, streamErrors, type StreamForm } from './stream-form';
 export type { Change } from '../lib/changes';
@@ -88,6 +89,7 @@ export function toConfig(form: StreamForm): StreamCreate {
     deny_purge: form.denyPurge,
     deletion_protection: form.protect,
     ...extras(form),
+    ...toTitled(TITLED_STREAM_FIELDS, form),
   };
 }
 
@@ -116,6 +118,7 @@ export function fromStream(stream: Stream): StreamForm {
   const maxBytes = sizeField(stream.max_bytes, 'GB');
   const largest = sizeField(stream.max_msg_size, 'MB');
   return {
+    ...fromTitled(TITLED_STREAM_FIELDS, stream),
     name: stream.name,
     description: stream.description ?? '',
     metadata: pairsText(ownMetadata(stream.metadata)),
