@@ -12,6 +12,7 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.List;
+import java.util.function.Function;
 
 /** Turns {@code STREAM.PROMOTE} into the update that it stands for. */
 final class PromoteRequest {
@@ -29,7 +30,7 @@ final class PromoteRequest {
         } catch (InvalidJsonException e) {
             throw JsError.INVALID_JSON.raise(e.getMessage());
         }
-        StreamConfig config = promoted(stream, subjects == null ? List.of() : subjects, remote);
+        StreamConfig config = promoted(stream, subjects == null ? List.of() : subjects, remote::config);
         String verb = DryRun.asked(call) ? "CHECK_UPDATE." : "UPDATE.";
         String subject = "$JS.API.STREAM." + verb + Subjects.fromUtf8(stream.name());
         return new ApiCall(
@@ -42,7 +43,8 @@ final class PromoteRequest {
                 call.heard());
     }
 
-    private static StreamConfig promoted(StreamConfig stream, List<String> subjects, RemoteStreams remote) {
+    /** @param remote finds a stream of another region by name, or gives null */
+    static StreamConfig promoted(StreamConfig stream, List<String> subjects, Function<String, StreamConfig> remote) {
         if (stream.mirror() == null) {
             if (Promotion.of(stream).count() == 0) {
                 throw JsError.STREAM_INVALID_CONFIG.raise("only a mirror can be promoted");
@@ -50,7 +52,7 @@ final class PromoteRequest {
             return stream;
         }
         StreamConfig origin = stream.mirror().external() == null
-                ? remote.config(stream.mirror().name())
+                ? remote.apply(stream.mirror().name())
                 : null;
         if (subjects.isEmpty() && (origin == null || origin.subjects().isEmpty())) {
             throw JsError.STREAM_INVALID_CONFIG.raise(

@@ -1,0 +1,31 @@
+package io.penstock.controlplane.recovery.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
+
+/** Checks the column "mirror" of tests/stream-fields.csv. */
+class MirrorFieldsTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    @ParameterizedTest(name = "{0}")
+    @CsvFileSource(files = "../tests/stream-fields.csv", delimiter = '|', quoteCharacter = '`')
+    void aMirrorCopiesWhatTheTableSays(String field, String sample, String expected) throws IOException {
+        JsonNode value = JSON.readTree(sample);
+        ObjectNode origin = JSON.createObjectNode();
+        origin.putObject("config").put("name", "S").set(field, value);
+
+        if (expected.equals("refused")) {
+            assertThatThrownBy(() -> MirrorForm.of(origin, "west", null)).hasMessageContaining("mirror");
+        } else {
+            ObjectNode mirror = MirrorForm.of(origin, "west", null);
+            assertThat(value.equals(mirror.get(field)) ? "kept" : "-").as(field).isEqualTo(expected);
+        }
+    }
+}
