@@ -8,14 +8,18 @@ export default defineConfig({
   test: {
     restoreMocks: true,
     css: false,
+    // Files share a worker's modules, because loading the console costs more than most files' tests.
+    isolate: false,
+    // A larger young generation saves garbage collections.
+    execArgv: ['--max-semi-space-size=64'],
     projects: [
-      { extends: true, test: { name: 'pure', environment: 'node', include: ['src/**/*.test.ts'], setupFiles: ['./testing/setup-properties.ts'], testTimeout: 300_000 } },
+      { extends: true, test: { name: 'pure', environment: 'node', include: ['{src,testing}/**/*.test.ts'], setupFiles: ['./testing/setup-properties.ts'], testTimeout: 300_000 } },
       {
         extends: true,
         test: {
           name: 'pages',
-          environment: 'jsdom',
-          environmentOptions: { jsdom: { url: 'http://console.test/' } },
+          environment: 'happy-dom',
+          environmentOptions: { happyDOM: { url: 'http://console.test/' } },
           include: ['src/**/*.test.tsx'],
           setupFiles: ['./testing/setup-dom.ts'],
           // Generous, for a machine that does other things too; a test ends as soon as its conditions hold.

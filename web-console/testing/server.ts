@@ -53,6 +53,7 @@ export async function startServer(api: TestingApi, dist: string, port = 0): Prom
         response.writeHead(200, {
           'content-type': TYPES[extname(wanted)] ?? 'application/octet-stream',
           'content-security-policy': CONTENT_SECURITY_POLICY,
+          'cache-control': path.startsWith('/assets/') ? 'max-age=31536000, immutable' : 'no-cache',
         });
         response.end(file);
       } catch {

@@ -1,13 +1,16 @@
 import { notifications } from '@mantine/notifications';
 import { cleanup } from '@testing-library/react';
 import { afterEach } from 'vitest';
+import { setPrefs } from '../src/lib/prefs';
 
 afterEach(() => {
   cleanup();
   notifications.clean();
+  setPrefs({ account: null });
+  window.history.replaceState(null, '', '/');
 });
 
-// jsdom lays nothing out and knows no media queries; Mantine and the router ask for both.
+// happy-dom lays nothing out; Mantine and the router ask for sizes and media queries.
 if (typeof window !== 'undefined') {
   window.matchMedia = (query: string) =>
     ({
