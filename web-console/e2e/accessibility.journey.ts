@@ -10,7 +10,10 @@ test('the name of every control holds its visible text', async ({ page, url }) =
     await page.goto(url + path);
     await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
     await expect(page.getByText(/^Reading /)).toHaveCount(0);
-    const { violations } = await new AxeBuilder({ page }).withRules(['label-content-name-mismatch']).analyze();
+    const { violations } = await new AxeBuilder({ page })
+      .setLegacyMode()
+      .withRules(['label-content-name-mismatch'])
+      .analyze();
     expect
       .soft(
         violations.flatMap((violation) => violation.nodes.map((node) => node.html)),

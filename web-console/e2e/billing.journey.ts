@@ -9,11 +9,13 @@ import { A } from './pictured/shot';
 
 test.use({ viewport: { width: 1440, height: 900 } });
 
-test('a free organisation enters its details, upgrades and sets a budget', async ({ page, url, state }) => {
+test('a free organisation enters its details, upgrades and sets a budget', async ({ page, api, url, state }) => {
+  const blockers = ['A paid plan needs complete billing details.'];
+  api.amend('GET', /preview$/, { blockers }, () => !state.billing.profile.complete);
   await page.goto(url + A);
   await page.getByRole('button', { name: /Open command palette/ }).click();
   await page.getByRole('combobox').fill('plan');
-  await page.getByRole('option', { name: /^Plan/ }).click();
+  await page.getByRole('option', { name: /^Plan\b/ }).click();
   await page.getByRole('button', { name: 'Change to Developer' }).click();
   await page.getByRole('link', { name: 'Enter billing details' }).click();
   await page.getByLabel('Legal name').fill(' Łódź Freight <b> ');
@@ -42,7 +44,8 @@ test('a free organisation enters its details, upgrades and sets a budget', async
 test.describe('an organisation that pays', () => {
   test.use({ state: async ({}, use) => use(freightState()) });
 
-  test('follows the banner, downloads its invoice and pays by card', async ({ page, url, state }) => {
+  test('follows the banner, downloads its invoice and pays by card', async ({ page, api, url, state }) => {
+    api.amend('POST', /set-up-card$/, { url: `${url}${B}/details` });
     state.billing.standing = {
       ...GOOD_STANDING,
       state: 'suspended',
@@ -80,7 +83,11 @@ test.describe('an organisation that pays', () => {
       await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
       await expect(page.locator('[aria-busy=true]')).toHaveCount(0);
       const rules = { 'label-content-name-mismatch': { enabled: true } };
-      const { violations } = await new AxeBuilder({ page }).include('#main').options({ rules }).analyze();
+      const { violations } = await new AxeBuilder({ page })
+        .setLegacyMode()
+        .include('#main')
+        .options({ rules })
+        .analyze();
       expect
         .soft(
           violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`),

@@ -9,7 +9,11 @@ export const DIST = fileURLToPath(new URL('../dist', import.meta.url));
 /** A built console over a testing API of its own, for one test. */
 export const test = base.extend<{ state: TestingState; api: TestingApi; url: string }>({
   state: async ({}, use) => use(emptyState()),
-  api: async ({ state }, use) => use(new TestingApi(state)),
+  api: async ({ state }, use) => {
+    const api = new TestingApi(state);
+    await use(api);
+    expect([...api.violations], 'differences from openapi.json').toEqual([]);
+  },
   url: async ({ api }, use) => {
     const server = await startServer(api, DIST);
     await use(server.url);

@@ -3,6 +3,7 @@ import type { Page } from '@playwright/test';
 import { makeKv } from '../testing/access-state';
 import { IDS, makeConsumer, makeStream, put, type TestingState } from '../testing/seed';
 import { expect, test } from './console';
+import { editRemoves } from '../testing/stated';
 
 const A = `/accounts/${IDS.account}`;
 const ORDER = '{"order_id":1541815603606036481,"total":4410.00,"2":"b","1":"a"}';
@@ -18,7 +19,9 @@ function addStream(state: TestingState, name: string, payloads: string[]) {
   return entry;
 }
 
-test('a lower limit says how many messages it removes and asks first', async ({ page, state, url }) => {
+test('a lower limit says how many messages it removes and asks first', async ({ page, api, state, url }) => {
+  editRemoves(api, 'max_msgs', 10_000, 2001);
+  editRemoves(api, 'max_msgs', 10, 11_991);
   const entry = addStream(state, 'ORDERS', ['x']);
   entry.told = { messages: 12_001, bytes: 1_200_100 };
   await page.goto(`${url}${A}/streams/ORDERS/edit`);
@@ -40,7 +43,8 @@ test('a lower limit says how many messages it removes and asks first', async ({ 
   expect(entry.stream.max_msgs).toBe(10);
 });
 
-test('an edit asks too when it is merged with another one', async ({ page, state, url }) => {
+test('an edit asks too when it is merged with another one', async ({ page, api, state, url }) => {
+  editRemoves(api, 'max_msgs', 1, 2);
   const entry = addStream(state, 'ORDERS', ['a', 'b', 'c']);
   await page.goto(`${url}${A}/streams/ORDERS/edit`);
   await page.getByLabel('Messages', { exact: true }).fill('1');
@@ -51,7 +55,8 @@ test('an edit asks too when it is merged with another one', async ({ page, state
   expect(entry.stream.max_msgs).toBe(-1);
 });
 
-test('a shorter history of a bucket asks first', async ({ page, state, url }) => {
+test('a shorter history of a bucket asks first', async ({ page, api, state, url }) => {
+  editRemoves(api, 'history', 1, 3);
   const made = makeKv('flags', { history: 5 }, { a: '1', b: '2', c: '3' }, state.now());
   state.access.kv.set('flags', made);
   await page.goto(`${url}${A}/kv/flags/edit`);

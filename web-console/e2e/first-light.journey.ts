@@ -1,10 +1,12 @@
 import { readFile } from 'node:fs/promises';
 import { IDS } from '../testing/seed';
 import { expect, storedText, test } from './console';
+import { onlyCode } from '../testing/stated';
 
 const A = `/accounts/${IDS.account}`;
 
-test('a new user signs up, gets a credential once, is seen connecting and keeps messages', async ({ page, state, url }) => {
+test('a new user signs up, gets a credential once, is seen connecting and keeps messages', async ({ page, api, state, url }) => {
+  onlyCode(api, '419072');
   state.session = false;
   await page.goto(url);
   await expect(page.getByRole('heading', { name: 'A broker of your own in a minute' })).toBeVisible();

@@ -5,6 +5,8 @@ import { expect, test as base } from './console';
 
 const A = `/accounts/${IDS.account}`;
 const test = base.extend({ state: async ({}, use) => use(freightState()) });
+// The focus has to survive the fading of menus and dialogs.
+test.use({ reducedMotion: 'no-preference' });
 
 test('lists are worked with keys alone', async ({ page, url }) => {
   await page.goto(`${url}${A}/streams`);

@@ -20,7 +20,7 @@ const withAxe = process.env.AXE !== '0';
 
 /** What axe finds; colours alone where the same page was looked at in other colours before. */
 async function findings(page: Page, coloursOnly: boolean): Promise<string[]> {
-  const axe = new AxeBuilder({ page });
+  const axe = new AxeBuilder({ page }).setLegacyMode();
   const { violations } = await (coloursOnly ? axe.withRules(['color-contrast']) : axe.withTags(RULES)).analyze();
   return violations.map((violation) => `${violation.id}: ${violation.nodes.map((node) => node.target.join(' ')).slice(0, 3).join(' | ')}`);
 }
@@ -79,6 +79,7 @@ for (const shot of SHOTS) {
           await shot.act?.(page, api);
           await page.waitForTimeout(200);
           for (const width of widths) await look(page, shot, width);
+          expect([...api.violations], 'differences from openapi.json').toEqual([]);
         } finally {
           await server.stop();
         }

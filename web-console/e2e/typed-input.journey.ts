@@ -33,7 +33,9 @@ test('a stream is created from input as people type it', async ({ page, state, u
   });
 });
 
-test('the form offers what can work, and shows the refusal of the dry run', async ({ page, url }) => {
+test('the form offers what can work, and shows the refusal of the dry run', async ({ page, api, url }) => {
+  const detail = 'max_bytes is more than the account may store.';
+  api.refuse('POST', /streams$/, 422, 'broker_rejected', detail, ({ body }) => body.max_bytes === 15e12);
   await page.goto(`${url}${A}/streams/~new`);
   await expect(page.getByRole('radiogroup', { name: 'Replicas' }).getByRole('radio')).toHaveText([
     '1',

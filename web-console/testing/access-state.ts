@@ -1,5 +1,5 @@
-import type { Account, ApiToken, Export, Import, Invitation, KvBucket, Member, ObjectBucket, ObjectItem, Operation, Revocation, RoleAssignment, ServiceAccount, Share } from '../src/api/types';
-import { IDS, iso, newId } from './ids';
+import type { Account, ApiToken, Export, Import, Invitation, KvBucket, Member, ObjectBucket, ObjectItem, Revocation, RoleAssignment, ServiceAccount, Share } from '../src/api/types';
+import { idOf, IDS, iso, newId } from './ids';
 import { NO_RATES } from '../src/lib/rate-limits';
 
 export interface TestingKv {
@@ -21,7 +21,6 @@ export interface AccessState {
   revocations: Revocation[];
   kv: Map<string, TestingKv>;
   objects: Map<string, { bucket: ObjectBucket; items: ObjectItem[] }>;
-  operations: Operation[];
   /** What the settings change of the account. */
   account: Pick<Account, 'state' | 'deletion_protection' | 'default_permissions' | 'mappings' | 'deleted_at' | 'purge_at' | 'rate_limits'> & { limits: Partial<Account['limits']>; version: number };
   permissions: string[] | null;
@@ -43,7 +42,6 @@ export function emptyAccess(now: number, person: { email: string; name: string }
     revocations: [],
     kv: new Map(),
     objects: new Map(),
-    operations: [],
     account: { state: 'active', deletion_protection: false, default_permissions: null, mappings: [], deleted_at: null, purge_at: null, limits: {}, rate_limits: NO_RATES, version: 1 },
     permissions: null,
   };
@@ -220,9 +218,9 @@ export function freightAccess(now: number, person: { email: string; name: string
   const events = makeExport({ name: 'order-events', subject: 'orders.eu.>', type: 'stream', description: 'Orders of the shops in Europe', share_count: 2 }, now);
   state.exports.push(events, makeExport({ name: 'quotes', subject: 'quotes.get', type: 'service', token_required: false, advertise: true }, now));
   const share = (state_: Share['state'], target: string | null): Share => ({ id: newId('shr'), export_id: events.id, account_id: IDS.account, target_account_id: target, target_public_key: 'ABQ2TZCL7LQNP4G6WEWPN5K6CXVDWQR4FDNQ5B4QPZ3CTB4XKJ7N6YEA', state: state_, expires_at: null, decided_at: null, created_at: iso(now - 86_400_000), updated_at: iso(now - 86_400_000), etag: '"v1"' });
-  state.shares.push(share('accepted', 'acct_analytics'), { ...share('offered', null), expires_at: iso(now + 30 * 86_400_000) });
+  state.shares.push(share('accepted', idOf('acct', 'analytics')), { ...share('offered', null), expires_at: iso(now + 30 * 86_400_000) });
   state.imports.push(
-    makeImport({ name: 'rates', subject: 'fx.rates.*', local_subject: 'rates.$1', type: 'stream', remote_account_id: 'acct_analytics' }, now),
+    makeImport({ name: 'rates', subject: 'fx.rates.*', local_subject: 'rates.$1', type: 'stream', remote_account_id: idOf('acct', 'analytics') }, now),
     makeImport({ name: 'geocoder', subject: 'geo.lookup', type: 'service', state: 'revoked' }, now),
   );
   state.revocations.push(

@@ -14,7 +14,7 @@ import type {
   Standing,
   Subscription,
 } from '../src/billing/billing-types';
-import { IDS } from './ids';
+import { idOf, IDS } from './ids';
 
 export const PLAN_RATES = { messages: 50_000, bytes: 50 * 1024 ** 2, api_calls: 1000, connects: 200 };
 
@@ -22,8 +22,6 @@ export const PLAN_RATES = { messages: 50_000, bytes: 50 * 1024 ** 2, api_calls: 
 export const BILLING_NOW = '2026-12-18T09:30:00Z';
 
 export interface BillingState {
-  /** Every route that the billing service answers gives 503. */
-  away: boolean;
   staff: boolean;
   /** The person is in no organisation, as staff usually are. */
   outsider: boolean;
@@ -135,7 +133,6 @@ export function emptyBilling(): BillingState {
     po_number: null,
   };
   return {
-    away: false,
     staff: false,
     outsider: false,
     currency: 'USD',
@@ -302,7 +299,7 @@ export function freightBilling(): BillingState {
     },
     staffAudit: [
       {
-        id: 'evt_1',
+        id: idOf('evt', '1'),
         time: '2026-12-10T12:00:00Z',
         actor: 'support@penstock.example',
         action: 'limit_override.set',
@@ -312,9 +309,4 @@ export function freightBilling(): BillingState {
       },
     ],
   };
-}
-
-export function planOf({ currency }: BillingState, key: unknown): Plan | undefined {
-  const found = PLANS.find((entry) => entry.key === key);
-  return found && { ...found, currency };
 }

@@ -1,11 +1,10 @@
 import { freightBilling } from './billing-state';
-import { emptyState, IDS, iso, makeConsumer, makeStream, newId, put, type TestingState, type TestingStream } from './seed';
+import { emptyState, IDS, iso, makeConsumer, makeIssuance, makeStream, makeUser, newId, put, type TestingState, type TestingStream } from './seed';
 import { freightAccess } from './access-state';
 import type { Consumer, Stream } from '../src/api/types';
-import { NO_RATES } from '../src/lib/rate-limits';
+import { DAY, idOf } from './ids';
 
 const HOUR = 3_600_000;
-const DAY = 24 * HOUR;
 
 /** Messages a second of the streams that are busy. */
 const FLOW: Record<string, number> = { TELEMETRY_TRUCKS: 620, TRACKING_EVENTS: 310, CDC_POSTGRES: 70, ETA_PREDICTIONS: 51, SHIPMENTS: 11 };
@@ -39,6 +38,9 @@ function at(entry: TestingStream, name: string, now: number, behind: number, cha
         ack_floor: { consumer_seq: String(delivered - entry.firstSeq + 1), stream_seq: String(delivered), last_active: iso(now - 600) },
         num_pending: String(behind),
         num_waiting: 1,
+        lag_messages: String(behind),
+        lag_seconds: behind / 42,
+        health: { state: 'steady', reason: null, message: 'Works' },
         ...change,
       },
       now - 90 * DAY,
@@ -89,8 +91,9 @@ function orders(now: number): TestingStream {
     });
   };
   for (let i = 0; i < 60; i++) write(i, now - (60 - i) * 23_000);
-  entry.flow = { perSecond: 4, since: now, made: 0, put: (i) => write(60 + i, Date.now()) };
+  entry.perSecond = 4;
   at(entry, 'billing-worker', now, 45_360, {
+    health: { state: 'watch', reason: 'ack_window_full', message: 'All messages it may hold are unacknowledged' },
     ack_wait: '5m0s',
     max_deliver: 5,
     num_ack_pending: 1000,
@@ -102,7 +105,7 @@ function orders(now: number): TestingStream {
   at(entry, 'fulfilment', now, 9, { filter_subject: 'orders.*.created' });
   at(entry, 'search-indexer', now, 17);
   at(entry, 'fraud-score', now, 412, { num_ack_pending: 24 });
-  at(entry, 'nightly-export', now, 1_769_040, { paused: true, pause_until: iso(now + 12 * HOUR), pause_remaining: '12h0m0s', num_waiting: 0 });
+  at(entry, 'nightly-export', now, 1_769_040, { health: { state: 'held', reason: 'paused', message: 'Paused' }, paused: true, pause_until: iso(now + 12 * HOUR), pause_remaining: '12h0m0s', num_waiting: 0 });
   return entry;
 }
 
@@ -116,9 +119,10 @@ export function freightState(now: () => number = () => Date.now()): TestingState
   state.dismissed = true;
   state.access = freightAccess(t, state.person);
   state.billing = freightBilling();
+  state.projects = ['production', 'staging'];
   state.otherAccounts = [
-    { name: 'freight-staging', project: 'staging' },
-    { name: 'analytics', project: 'production' },
+    { name: 'freight-staging', project_id: idOf('proj', 'staging') },
+    { name: 'analytics', project_id: IDS.project },
   ];
 
   const add = (entry: TestingStream) => state.streams.set(entry.stream.name, entry);
@@ -149,8 +153,8 @@ export function freightState(now: () => number = () => Date.now()): TestingState
     const place = PLACES[name];
     const entry = makeStream(name, subjects, { ...change, ...(place ? { num_replicas: 3, cluster: replicated(...place) } : {}) }, t - 120 * DAY);
     aged(entry, first, last, bytes, last - first + 1);
-    const perSecond = FLOW[name];
-    if (perSecond) entry.flow = { perSecond, since: t, made: 0 };
+    entry.perSecond = FLOW[name];
+    if (place?.[2]) entry.problem = { state: 'watch', reason: 'no_spare_replica', message: 'No replica to spare' };
     for (const [consumer, behind] of consumers) at(entry, consumer, t, behind);
     add(entry);
   }
@@ -176,46 +180,10 @@ export function freightState(now: () => number = () => Date.now()): TestingState
     ['truck-agent', 'fleet', 31, 1_200],
   ];
   for (const [name, group, days, seen] of people) {
-    const id = newId('usr');
-    const groupEntry = state.groups.find((entry) => entry.name === group) ?? first;
-    state.users.push({
-      id,
-      account_id: IDS.account,
-      signing_key_group_id: groupEntry.id,
-      signing_key_group_name: group,
-      name,
-      disabled: false,
-      jwt_ttl: null,
-      rate_limits: NO_RATES,
-      tags: [],
-      state: 'active',
-      issuance_count: 1,
-      last_issued_at: iso(t - (90 - days) * DAY),
-      expires_at: iso(t + days * DAY),
-      last_connected_at: seen === null ? null : iso(t - seen),
-      created_at: iso(t - 90 * DAY),
-      updated_at: iso(t - 90 * DAY),
-      etag: '"v1"',
-    });
-    state.issuances.push({
-      id: newId('iss'),
-      account_id: IDS.account,
-      user_id: id,
-      user_name: name,
-      signing_key_group_id: groupEntry.id,
-      user_public_key: 'UBQ2TZCL7LQNP4G6WEWPN5K6CXVDWQR4FDNQ5B4QPZ3CTB4XKJ7N6Y5E',
-      jti: 'J7H6G5',
-      state: 'active',
-      channel: 'console',
-      issued_by: 'Ines Okafor',
-      issued_at: iso(t - (90 - days) * DAY),
-      expires_at: iso(t + days * DAY),
-      revoked_at: null,
-      revoke_at: null,
-      issue_key: null,
-      first_connected_at: seen === null ? null : iso(Math.min(t - (90 - days) * DAY + HOUR, t - seen)),
-      last_connected_at: seen === null ? null : iso(t - seen),
-    });
+    const user = makeUser(name, state.groups.find((entry) => entry.name === group) ?? first, t - (90 - days) * DAY);
+    user.last_connected_at = seen === null ? null : iso(t - seen);
+    state.users.push(user);
+    state.issuances.push(makeIssuance(user));
   }
   const changes: [string, string, number, string][] = [
     ['consumer.updated', 'streams/ORDERS/consumers/billing-worker', 0.2, 'Ines Okafor'],

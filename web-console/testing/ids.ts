@@ -13,3 +13,12 @@ export function newId(prefix: string): string {
 }
 
 export const iso = (ms: number): string => new Date(ms).toISOString();
+
+export const DAY = 86_400_000;
+
+export const ACCOUNT_KEY = `A${'D5Q2TZCL7LQ'.repeat(5)}`;
+
+/** A well-formed id that is always the same for a name. */
+export const idOf = (prefix: string, name: string): string => `${prefix}_${name.toUpperCase().replace(/[^0-9A-Z]/g, '').padStart(26, '0')}`;
+
+export const stamps = (ms: number) => ({ created_at: iso(ms), updated_at: iso(ms), etag: '"v1"' });

@@ -2,7 +2,7 @@ import { QueryClientProvider } from '@tanstack/react-query';
 import { createMemoryHistory, RouterProvider } from '@tanstack/react-router';
 import { configure, render } from '@testing-library/react';
 import { userEvent } from '@testing-library/user-event';
-import { vi } from 'vitest';
+import { expect, onTestFinished, vi } from 'vitest';
 import { makeQueryClient } from '../src/api/query-client';
 import { Appearance } from '../src/frame/Appearance';
 import { makeRouter } from '../src/router';
@@ -18,6 +18,10 @@ export function renderApp(path: string, state: TestingState = emptyState()) {
   vi.stubGlobal('fetch', (request: Request) => api.handle(request));
   const router = makeRouter(createMemoryHistory({ initialEntries: [path] }));
   const client = makeQueryClient();
+  onTestFinished(() => {
+    client.clear();
+    expect([...api.violations], 'differences from openapi.json').toEqual([]);
+  });
   render(
     <Appearance>
       <QueryClientProvider client={client}>

@@ -1,9 +1,11 @@
-import { oneRegion, type RegionsState } from './region-routes';
 import { type AccessState, emptyAccess } from './access-state';
 import { type BillingState, emptyBilling } from './billing-state';
-import { emptySignIn, type SignInState } from './sign-in-routes';
-import { IDS, iso } from './ids';
-import type { AuditEvent, Consumer, DeadLetter, Issuance, Message, PendingMessage, Schedule, SigningKeyGroup, Stream, StreamOffer, StreamShare, User } from '../src/api/types';
+import { DAY, IDS, iso, newId, stamps } from './ids';
+import type { Health } from '../src/api/health';
+import { NO_RATES } from '../src/lib/rate-limits';
+import type { Region } from '../src/regions/api';
+import type { BalancerPlan } from '../src/staff/api';
+import type { AuditEvent, Consumer, DeadLetter, Issuance, Me, Membership, Message, PendingMessage, Schedule, SigningKeyGroup, Stream, StreamOffer, StreamShare, User } from '../src/api/types';
 
 /** The whole state of a testing API; plain data, so that a test can bend any of it. */
 export interface TestingState {
@@ -17,7 +19,6 @@ export interface TestingState {
   minReplicas: number;
   connections: number;
   bootstrap: 'running' | 'ready';
-  signups: Map<string, { email: string; code: string; token: string }>;
   streams: Map<string, TestingStream>;
   /** Deleted ones that can be restored, by name. */
   deletedStreams: Map<string, { entry: TestingStream; at: number }>;
@@ -32,11 +33,22 @@ export interface TestingState {
   connected: { at: string; lang: string; version: string; ip: string; user: string } | null;
   publishedAt: string | null;
   dismissed: boolean;
-  otherAccounts: { name: string; project: string }[];
+  projects: string[];
+  otherAccounts: { name: string; project_id: string }[];
+  snapshotSchedules: object[];
+  balancer: Partial<BalancerPlan>;
   access: AccessState;
   billing: BillingState;
-  regions: RegionsState;
+  regions: { all: Region[]; open: string[]; pending: string[] };
   signIn: SignInState;
+}
+
+export interface SignInState {
+  /** Whether the session came through the organisation's provider. */
+  bySso: boolean;
+  secondFactor: Me['sign_in']['second_factor'];
+  provider: { issuer: string; client_id: string } | null;
+  needs: Membership['needs'];
 }
 
 export interface TestingStream {
@@ -53,8 +65,9 @@ export interface TestingStream {
   pending: PendingMessage[];
   schedules: Map<string, Schedule>;
   counters: Map<string, bigint>;
-  /** A stream that is published to while it is looked at. */
-  flow?: { perSecond: number; since: number; made: number; put?: (i: number) => void };
+  kind?: 'kv_bucket';
+  perSecond?: number;
+  problem?: Health;
 }
 
 export { IDS, iso, newId } from './ids';
@@ -68,15 +81,14 @@ export function emptyState(now: () => number = () => Date.now()): TestingState {
     person,
     access: emptyAccess(now(), person),
     billing: emptyBilling(),
-    regions: oneRegion(),
-    signIn: emptySignIn(),
+    regions: { all: [region('default', 4222)], open: ['default'], pending: [] },
+    signIn: { bySso: false, secondFactor: 'off', provider: null, needs: null },
     orgName: 'Meridian Freight',
     accountName: 'default',
     storageLimit: 10_000_000_000,
     minReplicas: 1,
     connections: 0,
     bootstrap: 'ready',
-    signups: new Map(),
     streams: new Map(),
     deletedStreams: new Map(),
     deadLetters: [],
@@ -104,7 +116,49 @@ export function emptyState(now: () => number = () => Date.now()): TestingState {
     connected: null,
     publishedAt: null,
     dismissed: false,
+    projects: ['default'],
     otherAccounts: [],
+    snapshotSchedules: [],
+    balancer: {},
+  };
+}
+
+export function region(name: string, port: number, state: Region['state'] = 'up'): Region {
+  return {
+    name,
+    state,
+    client_urls: [`nats://127.0.0.1:${port}`],
+    websocket_urls: [`ws://127.0.0.1:${port + 5000}`],
+    leaf_urls: [`nats-leaf://127.0.0.1:${port + 3200}`],
+  };
+}
+
+export function makeUser(name: string, group: SigningKeyGroup, at: number): User {
+  const owner = { account_id: IDS.account, signing_key_group_id: group.id, signing_key_group_name: group.name };
+  const issued = { issuance_count: 1, last_issued_at: iso(at), expires_at: iso(at + 90 * DAY), last_connected_at: null };
+  const settings = { disabled: false, jwt_ttl: null, rate_limits: { ...NO_RATES }, tags: [] };
+  return { id: newId('usr'), name, state: 'active', ...owner, ...settings, ...issued, ...stamps(at) };
+}
+
+export function makeIssuance(user: User, key = 'UBQ2TZCL7LQNP4G6WEWPN5K6CXVDWQR4FDNQ5B4QPZ3CTB4XKJ7N6Y5E'): Issuance {
+  return {
+    id: newId('iss'),
+    account_id: IDS.account,
+    user_id: user.id,
+    user_name: user.name,
+    signing_key_group_id: user.signing_key_group_id,
+    user_public_key: key,
+    jti: 'J7H6G5',
+    state: 'active',
+    channel: 'console',
+    issued_by: 'Ines Okafor',
+    issued_at: user.created_at,
+    expires_at: String(user.expires_at),
+    revoked_at: null,
+    revoke_at: null,
+    issue_key: null,
+    first_connected_at: user.last_connected_at,
+    last_connected_at: user.last_connected_at,
   };
 }
 

@@ -1,6 +1,6 @@
-import type { ConsumerStatus, DeadLetter, SourceStatus, Stream } from '../src/api/types';
+import type { ConsumerStatus, DeadLetter, Schedule, ScheduleCreate, SourceStatus, Stream } from '../src/api/types';
 import { makeKv } from './access-state';
-import { makeSchedule, makeStreamOffer, makeStreamShare } from './mirror-routes';
+import { ACCOUNT_KEY, IDS, newId, stamps } from './ids';
 import { iso, makeConsumer, makeStream, type TestingState } from './seed';
 
 const HOUR = 3_600_000;
@@ -76,6 +76,8 @@ export function addDeadLetters(state: TestingState): TestingState {
     stall_reason: 'dead_letter_refused',
     dead_letters: { waiting: 3, stored: '0', removed: '1', error: 'No stream takes dead.fraud.' },
   });
+  const health = { state: 'fault', reason: 'dead_letter_refused', message: 'Dead letters are refused' };
+  Object.assign(orders.consumers.get('fraud-score') ?? {}, { health });
   orders.pending = [4, 4, 3, 1, 1].map((deliveries, i) => ({
     stream_seq: String(49_575_929 + i),
     consumer_seq: String(25_365_548 + i),
@@ -95,11 +97,37 @@ export function addDeadLetters(state: TestingState): TestingState {
     makeConsumer('ORDERS', 'ledger', {
       ...pinned,
       key_token: 2,
+      health: { state: 'watch', reason: 'nobody_pulling', message: 'Nobody is pulling' },
       num_pending: '18',
       status: consumerStatus({ stall_reason: 'nobody_pulling' }),
     }),
   );
   return state;
+}
+
+export function makeSchedule(made: ScheduleCreate, at: number): Schedule {
+  const data = made.payload ?? '';
+  return {
+    subject: made.subject,
+    seq: '1',
+    pattern: made.pattern,
+    time_zone: made.time_zone ?? null,
+    target: made.target,
+    source: made.source ?? null,
+    ttl: made.ttl ?? null,
+    rollup: made.rollup ?? false,
+    next_at: made.pattern.startsWith('@at ') ? made.pattern.slice(4) : null,
+    created_at: iso(at),
+    headers: {},
+    size: data.length,
+    payload: { encoding: 'utf8', data, truncated: false },
+  };
+}
+
+function shared(stream: string, at: number) {
+  const id = newId('sshr');
+  const external = { api: `$SHARE.${id}.API`, deliver: `$SHARE.${id}.DELIVER` };
+  return { id, account_id: IDS.account, stream, external, expires_at: null, ...stamps(at) };
 }
 
 /** Adds a mirror, sources, a mirrored bucket, schedules, counters and shared streams. */
@@ -118,9 +146,16 @@ export function addCopies(state: TestingState): TestingState {
     mirror: null,
     sources: [],
   };
-  const arrivals = makeStreamOffer('ARRIVALS', 'accepted', now);
-  state.streamOffers = [makeStreamOffer('BERTHS', 'offered', now), arrivals];
-  state.streamShares = [makeStreamShare({ stream: 'SHIPMENTS' }, now)];
+  const exporter = {
+    exporter_account_id: null,
+    exporter_public_key: ACCOUNT_KEY,
+    exporter_name: 'Harbour Lines / terminal',
+  };
+  const target = { target_account_id: null, target_public_key: ACCOUNT_KEY, expires_in: null, decided_at: null };
+  const arrivals = { ...shared('ARRIVALS', now), ...exporter, state: 'accepted' as const };
+  state.streamOffers = [{ ...shared('BERTHS', now), ...exporter, state: 'offered' }, arrivals];
+  state.streamShares = [{ ...shared('SHIPMENTS', now), ...target, state: 'offered' }];
+
   const behind = originStatus('ORDERS', { state: 'catching_up', lag: '1204', lag_time: '4m10s' });
   add('ORDERS_COPY', [], { mirror: { name: 'ORDERS' }, status: { ...counts, mirror: behind } });
   const gone = originStatus('ARRIVALS', {
@@ -140,7 +175,7 @@ export function addCopies(state: TestingState): TestingState {
       refused_without_reply: '17',
       sources: [originStatus('ORDERS', { filter_subject: 'orders.eu.>' }), gone],
     },
-  });
+  }).problem = { state: 'fault', reason: 'origin_stalled', message: 'A source is stalled' };
   const status = { ...counts, mirror: originStatus('KV_settings') };
   state.access.kv.set('settings-copy', makeKv('settings-copy', { mirror: { name: 'settings' }, status }, {}, now));
   const { schedules } = add('REMINDERS', ['remind.>'], { allow_msg_schedules: true, allow_rollup_hdrs: true });

@@ -1,5 +1,6 @@
 import { IDS } from '../../testing/ids';
 import { A, opens, type Shot, whileReading } from './shot';
+import { threeStreamsTooFew } from '../../testing/stated';
 
 /** Users, keys, sharing, people and settings. */
 export const ACCESS: readonly Shot[] = [
@@ -83,7 +84,7 @@ export const ACCESS: readonly Shot[] = [
     await page.getByLabel(/Limit its rates/).check();
     await page.getByLabel('Bytes published a second').fill('1,5 MiB/s');
   } },
-  { name: 'settings-limits', path: `${A}/settings`, act: async (page) => {
+  { name: 'settings-limits', before: threeStreamsTooFew, path: `${A}/settings`, act: async (page) => {
     await page.getByRole('button', { name: 'Change limits' }).click();
     await page.getByLabel('Streams', { exact: true }).fill('3');
     await page.getByText('streams are in use').first().waitFor();

@@ -1,4 +1,4 @@
-import { CHANNEL } from '../../testing/advisor-routes';
+import { CHANNEL } from '../../testing/responses/advisor';
 import { A, opens, type Shot } from './shot';
 
 /** The advisor and alerts. */

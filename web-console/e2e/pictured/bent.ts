@@ -22,9 +22,3 @@ export function longNames(api: TestingApi): void {
   );
   api.state.streams.set(LONG_STREAM, entry);
 }
-
-/** ORDERS without the majority of its nodes. */
-export function lostOrders(api: TestingApi): void {
-  const orders = api.state.streams.get('ORDERS');
-  if (orders) orders.stream.cluster = { name: 'eu-central-1', leader: null, raft_group: 'pg-09', replicas: [{ name: 'eu-a-1', current: true, offline: false }, { name: 'eu-b-1', current: false, offline: true }, { name: 'eu-c-1', current: false, offline: true }] };
-}

@@ -3,6 +3,7 @@ import type { TestingApi } from '../../testing/api';
 import { GOOD_STANDING } from '../../testing/billing-state';
 import { IDS } from '../../testing/ids';
 import { A, opens, type Shot } from './shot';
+import { billingAway, downgrades, sixtyGbCost } from '../../testing/stated';
 
 export const O = `/orgs/${IDS.org}`;
 export const B = `${O}/billing`;
@@ -47,6 +48,7 @@ const PAGES: readonly Shot[] = [
   { name: 'limits-form', path: `${A}/settings?edit=limits` },
   {
     name: 'stream-cost',
+    before: sixtyGbCost,
     path: `${A}/streams/~new`,
     act: async (page) => {
       await page.getByLabel('Size', { exact: true }).fill('20 GB');
@@ -58,7 +60,7 @@ const PAGES: readonly Shot[] = [
   {
     name: 'billing-away',
     path: B,
-    before: ({ state }) => (state.billing.away = true),
+    before: billingAway,
     act: (page) => page.getByText('Billing is not available').waitFor(),
   },
   { name: 'usage', path: `${B}/usage` },
@@ -69,7 +71,7 @@ const PAGES: readonly Shot[] = [
   },
   { name: 'plan', path: `${B}/plan` },
   { name: 'plan-upgrade', path: `${B}/plan`, act: previewOf('Change to Pro') },
-  { name: 'plan-cancel', path: `${B}/plan`, act: previewOf('Cancel subscription') },
+  { name: 'plan-cancel', before: downgrades, path: `${B}/plan`, act: previewOf('Cancel subscription') },
   { name: 'budgets', path: `${B}/budgets`, before: overBudget },
   {
     name: 'budget-form',

@@ -1,11 +1,12 @@
 import { makeKv, makeObjects } from '../../testing/access-state';
 import { makeStream } from '../../testing/seed';
-import { LONG_CONSUMER, LONG_STREAM, longNames, lostOrders } from './bent';
-import { A, fromMenu, measured, opens, type Shot, whileReading } from './shot';
+import { LONG_CONSUMER, LONG_STREAM, longNames } from './bent';
+import { A, fromMenu, opens, type Shot, whileReading } from './shot';
+import { editRemoves, lostOrders, staleRevision } from '../../testing/stated';
 
 /** Streams, consumers and buckets. */
 export const DATA: readonly Shot[] = [
-  { name: 'streams', path: `${A}/streams`, act: measured },
+  { name: 'streams', path: `${A}/streams` },
   { name: 'streams-empty', path: `${A}/streams`, state: 'fresh' },
   { name: 'streams-no-match', path: `${A}/streams?q=ordr` },
   { name: 'streams-error', path: `${A}/streams`, act: async (page, api) => {
@@ -18,7 +19,7 @@ export const DATA: readonly Shot[] = [
     api.faults.push({ method: 'GET', path: /stream-summaries$/, status: 504, code: 'broker_timeout', detail: 'The broker gave no answer in 5 s.' });
     await page.getByText('Live values stopped').waitFor({ timeout: 20_000 });
   } },
-  { name: 'stream', path: `${A}/streams/ORDERS`, act: measured },
+  { name: 'stream', path: `${A}/streams/ORDERS` },
   { name: 'stream-consumers', path: `${A}/streams/ORDERS?tab=consumers` },
   { name: 'stream-subjects', path: `${A}/streams/ORDERS?tab=subjects` },
   { name: 'stream-config', path: `${A}/streams/ORDERS?tab=config` },
@@ -53,11 +54,11 @@ export const DATA: readonly Shot[] = [
     await page.getByLabel('Size', { exact: true }).fill('1,5');
     await page.getByLabel('Messages', { exact: true }).fill('10.000');
   } },
-  { name: 'stream-edit-removes', path: `${A}/streams/ORDERS/edit`, act: async (page) => {
+  { name: 'stream-edit-removes', before: (api) => editRemoves(api, 'max_msgs', 10_000, 25_400_907), path: `${A}/streams/ORDERS/edit`, act: async (page) => {
     await page.getByLabel('Messages', { exact: true }).fill('10k');
     await page.getByText('Saving removes').waitFor();
   } },
-  { name: 'stream-edit-confirm', path: `${A}/streams/ORDERS/edit`, act: async (page) => {
+  { name: 'stream-edit-confirm', before: (api) => editRemoves(api, 'max_msgs', 10_000, 25_400_907), path: `${A}/streams/ORDERS/edit`, act: async (page) => {
     await page.getByLabel('Messages', { exact: true }).fill('10k');
     await opens('Save changes')(page);
   } },
@@ -77,7 +78,7 @@ export const DATA: readonly Shot[] = [
     await page.getByRole('button', { name: 'Save changes' }).click();
     await page.getByText('changed while you were editing').waitFor();
   } },
-  { name: 'consumer', path: `${A}/streams/ORDERS/consumers/billing-worker`, act: measured },
+  { name: 'consumer', path: `${A}/streams/ORDERS/consumers/billing-worker` },
   { name: 'consumer-fresh', path: `${A}/streams/ORDERS/consumers/fulfilment` },
   { name: 'consumer-create', path: `${A}/streams/ORDERS/consumers/~new`, act: async (page) => {
     await page.getByLabel('Name').fill('invoice-worker');
@@ -106,7 +107,7 @@ export const DATA: readonly Shot[] = [
     await page.getByRole('tab', { name: 'Terraform' }).click();
   } },
   { name: 'kv-bucket', path: `${A}/kv/settings?key=checkout.fees` },
-  { name: 'kv-conflict', path: `${A}/kv/settings?key=limits.daily`, act: async (page, api) => {
+  { name: 'kv-conflict', before: (api) => staleRevision(api, '17'), path: `${A}/kv/settings?key=limits.daily`, act: async (page, api) => {
     await page.getByRole('region', { name: 'Key limits.daily' }).getByRole('button', { name: 'Edit' }).click();
     await page.getByRole('textbox', { name: 'Value' }).fill('30000');
     Object.assign(api.state.access.kv.get('settings')?.entries.get('limits.daily') ?? {}, { value: '27000', revision: 99 });
@@ -121,7 +122,7 @@ export const DATA: readonly Shot[] = [
   { name: 'object-bucket', path: `${A}/objects/labels` },
   { name: 'streams-loading', path: `${A}/streams`, act: (page, api) => whileReading(page, api, /\/stream-summaries$/) },
   { name: 'streams-forbidden', path: `${A}/streams`, before: (api) => api.faults.push({ method: 'GET', path: /stream-summaries$/, status: 403, code: 'permission_denied', detail: 'You are Billing in Meridian Freight. Listing streams needs streams:read.' }) },
-  { name: 'streams-long', path: `${A}/streams`, before: longNames, act: measured },
+  { name: 'streams-long', path: `${A}/streams`, before: longNames },
   { name: 'stream-long', path: `${A}/streams/${LONG_STREAM}`, before: longNames },
   { name: 'stream-long-consumers', path: `${A}/streams/${LONG_STREAM}?tab=consumers`, before: longNames },
   { name: 'stream-long-subjects', path: `${A}/streams/${LONG_STREAM}?tab=subjects`, before: longNames },

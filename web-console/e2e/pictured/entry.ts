@@ -1,5 +1,6 @@
 import { freightState } from '../../testing/freight';
 import { A, type Shot } from './shot';
+import { onlyCode, usedLinks } from '../../testing/stated';
 
 /** Before there is an account, and where there is none. */
 export const ENTRY: readonly Shot[] = [
@@ -32,7 +33,7 @@ export const ENTRY: readonly Shot[] = [
   { name: 'invitation', path: '/invitation#token=a-token-from-the-mail', state: 'signed-out' },
   { name: 'new-organisation', path: '/new-organisation' },
   { name: 'not-found', path: '/nowhere' },
-  { name: 'verify-wrong', path: '/signup', state: 'signed-out', act: async (page) => {
+  { name: 'verify-wrong', before: (api) => onlyCode(api, '419072'), path: '/signup', state: 'signed-out', act: async (page) => {
     await page.getByLabel('Work e-mail').fill('ines@meridian-freight.example');
     await page.getByRole('button', { name: 'Create account' }).click();
     await page.getByLabel('Six-digit code').fill('419071');
@@ -41,7 +42,7 @@ export const ENTRY: readonly Shot[] = [
     await page.getByText('does not match').waitFor();
   } },
   { name: 'verify-bare', path: '/verify', state: 'signed-out' },
-  { name: 'verify-link-used', path: '/verify?token=a-token-from-the-mail', state: 'signed-out', act: async (page) => {
+  { name: 'verify-link-used', before: usedLinks, path: '/verify?token=a-token-from-the-mail', state: 'signed-out', act: async (page) => {
     await page.getByRole('textbox', { name: 'Password' }).fill('a long enough password');
     await page.getByRole('button', { name: 'Confirm my address' }).click();
     await page.getByText('has been used').first().waitFor();
@@ -51,7 +52,7 @@ export const ENTRY: readonly Shot[] = [
     await page.getByRole('button', { name: 'Send the link' }).click();
     await page.getByText('Look into your mail').waitFor();
   } },
-  { name: 'reset-password-used', path: '/reset-password#token=a-token-from-the-mail', state: 'signed-out', act: async (page) => {
+  { name: 'reset-password-used', before: usedLinks, path: '/reset-password#token=a-token-from-the-mail', state: 'signed-out', act: async (page) => {
     await page.getByRole('textbox', { name: 'New password' }).fill('a long enough password');
     await page.getByRole('button', { name: 'Set the password' }).click();
     await page.getByText('Ask for a new link').waitFor();

@@ -1,4 +1,4 @@
-import { CONNECTION, SITE } from '../../testing/link-routes';
+import { CONNECTION, SITE } from '../../testing/responses/links';
 import { A, opens, type Shot } from './shot';
 
 /** Connections and edge sites. */

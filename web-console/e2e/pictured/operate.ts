@@ -1,14 +1,14 @@
-import { lostOrders } from './bent';
-import { A, fromMenu, measured, type Shot } from './shot';
+import { A, fromMenu, type Shot } from './shot';
+import { lostOrders } from '../../testing/stated';
 
 /** Overview, cluster, audit log and the frame around every page. */
 export const OPERATE: readonly Shot[] = [
-  { name: 'overview', path: A, act: measured },
+  { name: 'overview', path: A },
   { name: 'overview-empty', path: A, state: 'fresh' },
   { name: 'cluster', path: `${A}/cluster` },
   { name: 'cluster-lost', path: `${A}/cluster`, before: lostOrders },
   { name: 'cluster-empty', path: `${A}/cluster`, state: 'fresh' },
-  { name: 'audit-filtered', path: `${A}/audit?action=stream.deleted&since=1h` },
+  { name: 'audit-filtered', before: (api) => (api.state.audit = []), path: `${A}/audit?action=stream.deleted&since=1h` },
   { name: 'audit', path: `${A}/audit` },
   { name: 'palette', path: `${A}/streams`, act: async (page) => {
     await page.keyboard.press('Control+k');
@@ -27,7 +27,7 @@ export const OPERATE: readonly Shot[] = [
     await page.getByRole('button', { name: /Your account/ }).click();
     await page.getByRole('menuitem', { name: 'Dark' }).waitFor();
   } },
-  { name: 'overview-error', path: A, before: (api) => api.faults.push({ method: 'GET', path: /\/\/overview$/, status: 504, code: 'broker_timeout', detail: 'The control plane asked the broker for streams and got no answer in 5 s.' }) },
+  { name: 'overview-error', path: A, before: (api) => api.faults.push({ method: 'GET', path: /\/overview$/, status: 504, code: 'broker_timeout', detail: 'The control plane asked the broker for streams and got no answer in 5 s.' }) },
   { name: 'cluster-error', path: `${A}/cluster`, before: (api) => api.faults.push({ method: 'GET', path: /\/cluster$/, status: 504, code: 'broker_timeout', detail: 'The control plane asked the broker for its nodes and got no answer in 5 s.' }) },
   { name: 'audit-empty', path: `${A}/audit`, state: 'fresh' },
   { name: 'account-switcher', path: `${A}/streams`, anew: true, act: async (page) => {

@@ -20,9 +20,6 @@ export interface Shot {
   act?: (page: Page, api: TestingApi) => Promise<void>;
 }
 
-/** Rates need two reads, five seconds apart. */
-export const measured = (page: Page) => page.waitForTimeout(5_600);
-
 /** Opens the menu behind the three dots and one of its entries. */
 export async function fromMenu(page: Page, item: string): Promise<void> {
   await page.getByRole('button', { name: /More actions/ }).click();

@@ -1,5 +1,6 @@
 import { IDS } from '../../testing/ids';
 import { A, type Shot } from './shot';
+import { requireSignIn } from '../../testing/stated';
 
 /** Single sign-on and the second factor. */
 export const SIGN_IN: readonly Shot[] = [
@@ -11,7 +12,7 @@ export const SIGN_IN: readonly Shot[] = [
   },
   { name: 'profile', path: '/profile' },
   { name: 'sso-start', path: `/sso/${IDS.org}` },
-  { name: 'sso-required', path: A, before: (api) => (api.state.signIn.requireSso = true) },
+  { name: 'sso-required', path: A, before: (api) => requireSignIn(api, 'sso') },
   { name: 'enter-code', path: A, before: (api) => (api.state.signIn.secondFactor = 'pending') },
   {
     name: 'second-factor',

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { RULE } from '../../testing/advisor-routes';
+import { RULE } from '../../testing/responses/advisor';
 import type { Rule } from './api';
 import { readRule, toRuleForm } from './rule-form';
 

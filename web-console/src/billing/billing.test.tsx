@@ -1,10 +1,11 @@
-import { screen, within } from '@testing-library/react';
+import { fireEvent, screen, within } from '@testing-library/react';
 import { expect, it } from 'vitest';
 import { GOOD_STANDING } from '../../testing/billing-state';
 import { freightState } from '../../testing/freight';
 import { IDS } from '../../testing/ids';
 import { renderApp } from '../../testing/render-app';
 import { emptyState } from '../../testing/seed';
+import { billingAway, downgrades, sixtyGbCost } from '../../testing/stated';
 
 const A = `/accounts/${IDS.account}`;
 const O = `/orgs/${IDS.org}`;
@@ -38,8 +39,8 @@ it('gives a viewer one banner, the worst, and no costs', async () => {
 
 it('says that billing is away, and stays live', async () => {
   const state = emptyState();
-  state.billing.away = true;
-  const { user } = renderApp(B, state);
+  const { api, user } = renderApp(B, state);
+  billingAway(api);
   await screen.findByText('Billing is not available');
   expect(screen.queryByText('Reconnecting')).toBeNull();
   await user.click(screen.getByText('Limits'));
@@ -55,14 +56,16 @@ it("leads from the arithmetic of a limit to the account's form, and from its ref
   await user.click(screen.getByText('Change share'));
   const dialog = within(await screen.findByRole('dialog'));
   await dialog.findByText('3,600 left in the pool: up to 4,000 here.');
-  await user.type(dialog.getByLabelText('Connections'), '1');
+  // No key press: the dialog that navigation opened may still move the focus.
+  fireEvent.change(dialog.getByLabelText('Connections'), { target: { value: '4001' } });
   await dialog.findByText(detail);
   await user.click(dialog.getByText('See the limits'));
   await expect.poll(() => router.state.location.pathname).toBe(`${O}/limits`);
 });
 
 it('prices a full stream with its replicas', async () => {
-  const { user } = renderApp(`${A}/streams/~new`, freightState());
+  const { api, user } = renderApp(`${A}/streams/~new`, freightState());
+  sixtyGbCost(api);
   await user.click(await screen.findByLabelText('Size'));
   await user.paste('20 GB');
   await screen.findByText('$15.00');
@@ -84,7 +87,8 @@ it("keeps the explorer's choices in the address and counts from billing's clock"
 });
 
 it('does not send a downgrade that does not fit', async () => {
-  const { user, state } = renderApp(`${B}/plan`, freightState());
+  const { api, user, state } = renderApp(`${B}/plan`, freightState());
+  downgrades(api);
   await user.click(await screen.findByText('Cancel subscription'));
   await screen.findByText('Connections: 400 in use, the plan allows 150.');
   expect(screen.queryByText(/storage_bytes/)).toBeNull();
@@ -96,7 +100,8 @@ it('does not send a downgrade that does not fit', async () => {
 it('schedules a downgrade and withdraws it', async () => {
   const state = freightState();
   state.billing.plan = 'pro';
-  const { user } = renderApp(`${B}/plan`, state);
+  const { api, user } = renderApp(`${B}/plan`, state);
+  downgrades(api);
   await user.click(await screen.findByText('Change to Developer'));
   await user.click(await screen.findByText('Schedule change'));
   await screen.findByText('Changes to Developer on 1 Jan 2027');

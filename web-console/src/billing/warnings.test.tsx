@@ -1,5 +1,5 @@
 import { screen } from '@testing-library/react';
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { freightState } from '../../testing/freight';
 import { IDS } from '../../testing/ids';
 import { renderApp } from '../../testing/render-app';
@@ -9,13 +9,7 @@ const B = `/orgs/${IDS.org}/billing`;
 /** Opens a page whose API adds fields to the answers of one route. */
 function renderWith(path: string, call: RegExp, fields: object) {
   const app = renderApp(path, freightState());
-  const handle = app.api.handle.bind(app.api);
-  vi.spyOn(app.api, 'handle').mockImplementation(async (request) => {
-    const answer = await handle(request);
-    if (!call.test(`${request.method} ${request.url}`)) return answer;
-    const { status, headers } = answer;
-    return new Response(JSON.stringify({ ...((await answer.json()) as object), ...fields }), { status, headers });
-  });
+  app.api.amend('GET', call, fields);
   return app;
 }
 
@@ -37,8 +31,16 @@ it("shows the present plan's allowance and the use that counts against it", asyn
 });
 
 it("offers the bank's page for an upgrade that needs authentication", async () => {
-  const { user, api } = renderWith(`${B}/plan`, /^PUT/, { params: { authentication_url: 'https://bank.example' } });
-  api.faults.push({ method: 'PUT', path: /subscription/, status: 402, code: 'payment_failed', detail: 'Not yet.' });
+  const { user, api } = renderApp(`${B}/plan`, freightState());
+  const more = { params: { authentication_url: 'https://bank.example' } };
+  api.faults.push({
+    method: 'PUT',
+    path: /subscription/,
+    status: 402,
+    code: 'payment_failed',
+    detail: 'Not yet.',
+    more,
+  });
   await user.click(await screen.findByText('Change to Pro'));
   await screen.findByText('Subtotal');
   await user.click(screen.getByText('Change plan'));

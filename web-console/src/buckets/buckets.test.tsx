@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { freightState } from '../../testing/freight';
 import { renderApp } from '../../testing/render-app';
 import { IDS } from '../../testing/seed';
+import { staleRevision } from '../../testing/stated';
 
 const A = `/accounts/${IDS.account}`;
 
@@ -32,7 +33,8 @@ it('browses keys, and saves a value from the revision that was seen', async () =
 });
 
 it('overwrites nothing that somebody else wrote meanwhile', async () => {
-  const { state, user } = renderApp(`${A}/kv/settings?key=limits.daily`, freightState());
+  const { api, state, user } = renderApp(`${A}/kv/settings?key=limits.daily`, freightState());
+  staleRevision(api, '17');
   const viewer = await screen.findByRole('region', { name: 'Key limits.daily' });
   await user.click(within(viewer).getByRole('button', { name: 'Edit' }));
   const value = within(viewer).getByLabelText(/^Value/);

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { freightState } from '../../testing/freight';
 import { renderApp } from '../../testing/render-app';
 import { IDS } from '../../testing/seed';
+import { lostOrders } from '../../testing/stated';
 
 const A = `/accounts/${IDS.account}`;
 
@@ -17,11 +18,8 @@ it('shows nodes by zone and the groups without a spare replica first', async () 
 });
 
 it('says what a lost quorum means, on the cluster page and on the stream', async () => {
-  const state = freightState();
-  const orders = state.streams.get('ORDERS');
-  if (!orders) throw new Error('the seed has ORDERS');
-  orders.stream.cluster = { name: 'eu-central-1', leader: null, raft_group: 'pg-09', replicas: [{ name: 'eu-a-1', current: true, offline: false }, { name: 'eu-b-1', current: false, offline: true }, { name: 'eu-c-1', current: false, offline: true }] };
-  const { router } = renderApp(`${A}/cluster`, state);
+  const { api, router } = renderApp(`${A}/cluster`, freightState());
+  lostOrders(api);
   expect(await screen.findByText(/1 stream cannot be written/)).toBeTruthy();
   await router.navigate({ to: '/accounts/$account/streams/$stream', params: { account: IDS.account, stream: 'ORDERS' } });
   expect(await screen.findByText(/Writes go on once a majority of its nodes is back/)).toBeTruthy();
@@ -34,7 +32,8 @@ it('lists a stream whose only node is gone as offline, without figures', async (
   if (!orders) throw new Error('the seed has ORDERS');
   orders.stream.num_replicas = 1;
   orders.stream.cluster = { name: 'eu-central-1', leader: null, raft_group: null, replicas: [{ name: 'eu-a-1', current: false, offline: true }] };
-  renderApp(`${A}/streams`, state);
+  const { api } = renderApp(`${A}/streams`, state);
+  api.amend('GET', /stream-summaries$/, { totals: { messages: '0', bytes: 0, in_rate: 0, without_leader: 1 } });
   expect(await screen.findByText(/1 without a leader/)).toBeTruthy();
   const row = screen.getByRole('row', { name: /offline/ });
   expect(row.textContent).toContain('ORDERS');

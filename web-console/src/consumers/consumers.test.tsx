@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { freightState } from '../../testing/freight';
 import { renderApp } from '../../testing/render-app';
 import { IDS } from '../../testing/seed';
+import { editRemoves } from '../../testing/stated';
 
 const CONSUMERS = `/accounts/${IDS.account}/streams/ORDERS/consumers`;
 
@@ -61,6 +62,7 @@ it('asks before a new filter lets an interest stream drop messages', async () =>
   const state = freightState();
   Object.assign(state.streams.get('ORDERS')?.stream ?? {}, { retention: 'interest' });
   const { api, user } = renderApp(`${CONSUMERS}/billing-worker/edit`, state);
+  editRemoves(api, 'filter_subject', 'orders.eu.paid', 44_360, false);
   await screen.findByPlaceholderText('orders.>');
   await user.type(screen.getByLabelText(/Only subjects/), '{Backspace}orders.eu.paid,');
   await user.click(screen.getByRole('button', { name: 'Save changes' }));

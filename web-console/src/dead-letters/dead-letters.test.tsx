@@ -22,7 +22,15 @@ it('redrives the selected dead letters of two consumers, each through its own co
 });
 
 it('shows the refusal of the dry run, then the progress of a redrive, and stops it', async () => {
-  const { user } = open(BILLING);
+  const { api, user } = open(BILLING);
+  api.refuse(
+    'POST',
+    /redrive$/,
+    422,
+    'broker_rejected',
+    'No stream takes nowhere.',
+    ({ body }) => body.subject === 'nowhere',
+  );
   await screen.findByText('Worker said');
   await user.click(screen.getByText('Redrive all'));
   await user.click(await screen.findByText('A subject'));

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { apiDocument } from '../../testing/help-routes';
+import { DOCUMENT } from '../../testing/contract';
 import { GUIDE_PAGES } from './contents';
 import { images, texts } from './files';
 import { headingId, nameOf, readManual, resolveLink } from './manual';
@@ -36,7 +36,7 @@ it('lists every page of the guide, and sends routes and errors to pages that exi
 });
 
 it('describes the operations of tenants with their types and required headers', () => {
-  const document = apiDocument()[1] as ApiDocument;
+  const document = DOCUMENT as ApiDocument;
   const operations = operationsOf(document);
   expect(operations.filter(({ path }) => path.startsWith('/v1/staff'))).toEqual([]);
   const calls = new Map(operations.map((one) => [one.operationId, curlExample(document, one, 'https://c.test')]));

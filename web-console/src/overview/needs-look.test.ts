@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { freightState } from '../../testing/freight';
-import { overviewOf } from '../../testing/history-routes';
+import { overviewOf } from '../../testing/responses/history';
 import { needsLook } from './needs-look';
 
 const NOW = Date.parse('2026-11-30T09:00:00Z');

@@ -1,8 +1,7 @@
 import { screen, within } from '@testing-library/react';
 import { expect, it } from 'vitest';
-import { region } from '../../testing/region-routes';
 import { renderApp } from '../../testing/render-app';
-import { emptyState, IDS, type TestingState } from '../../testing/seed';
+import { emptyState, IDS, region, type TestingState } from '../../testing/seed';
 
 const A = `/accounts/${IDS.account}`;
 

@@ -1,7 +1,7 @@
 import { screen, within } from '@testing-library/react';
 import { expect, it } from 'vitest';
 import { renderApp } from '../../testing/render-app';
-import { emptyState, IDS, makeStream } from '../../testing/seed';
+import { emptyState, IDS, makeStream, newId } from '../../testing/seed';
 
 const A = `/accounts/${IDS.account}`;
 
@@ -41,7 +41,8 @@ it('shows the default permissions on the groups that they reach', async () => {
   const state = emptyState();
   state.access.account.default_permissions = { publish: { deny: ['hello.secret'] } };
   const [first] = state.groups;
-  if (first) state.groups.push({ ...first, id: 'skg_own', name: 'own', template: { subscribe: { allow: ['a.>'] } } });
+  if (first)
+    state.groups.push({ ...first, id: newId('skg'), name: 'own', template: { subscribe: { allow: ['a.>'] } } });
   const { user } = renderApp(`${A}/credentials?tab=groups`, state);
   expect((await screen.findByRole('row', { name: /except/ })).textContent).toMatch(/^default.*except hello\.secret/);
   expect(screen.getByRole('row', { name: /^own/ }).textContent).not.toContain('hello');
@@ -51,7 +52,7 @@ it('shows the default permissions on the groups that they reach', async () => {
 
 it('lists the stream of a bucket apart from the others', async () => {
   const state = emptyState();
-  state.streams.set('KV_flags', makeStream('KV_flags', ['$KV.flags.>']));
+  state.streams.set('KV_flags', { ...makeStream('KV_flags', ['$KV.flags.>']), kind: 'kv_bucket' });
   state.streams.set('KV_STORE', makeStream('KV_STORE', ['store.>']));
   const { user } = renderApp(`${A}/streams`, state);
   expect(await screen.findByRole('link', { name: 'KV_STORE' })).toBeTruthy();

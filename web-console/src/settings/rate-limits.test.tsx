@@ -45,7 +45,11 @@ it.each([1, 1023, 1024, 1_500_000, 52_428_800, 1e12])('does not change %d bytes 
 });
 
 it("sets an account's rates below the plan's, and says why one above is refused", async () => {
-  const { state, user } = renderApp(`${A}/settings`, freightState());
+  const { api, state, user } = renderApp(`${A}/settings`, freightState());
+  const detail = 'The plan allows 50,000 messages a second for each account on each node.';
+  api.refuse('PATCH', /accounts/, 409, 'plan_limit_exceeded', detail, ({ body }) =>
+    JSON.stringify(body).includes('"messages":60000'),
+  );
   await user.click(await screen.findByRole('button', { name: 'Change rate limits' }));
   const dialog = within(await screen.findByRole('dialog'));
   const messages = dialog.getByLabelText('Messages published a second');
@@ -84,7 +88,9 @@ it('gives a new user rates, and changes them later', async () => {
 it('says that a spent budget slows publishing down, until it is lifted', async () => {
   const state = freightState();
   Object.assign(state.billing.budgets[1] ?? {}, { action: 'throttle', enforced: true });
-  const { user } = renderApp(`/orgs/${IDS.org}/billing/budgets`, state);
+  const { api, user } = renderApp(`/orgs/${IDS.org}/billing/budgets`, state);
+  const throttles = [{ project_id: IDS.project, messages_per_second: 100, bytes_per_second: 102_400 }];
+  api.amend('GET', /limits$/, { throttles }, () => state.billing.budgets[1]?.enforced);
   await screen.findByText(/Publishing is slowed to 100 messages and 100 KiB a second/);
   await user.click(await screen.findByText('Lift for 24 hours'));
   await expect.poll(() => screen.queryByText(/Publishing is slowed/)).toBeNull();

@@ -4,11 +4,13 @@ import { freightState } from '../../testing/freight';
 import { renderApp } from '../../testing/render-app';
 import { IDS } from '../../testing/seed';
 import { limitProblem } from './limits-model';
+import { threeStreamsTooFew } from '../../testing/stated';
 
 const A = `/accounts/${IDS.account}`;
 
 it('refuses a limit below what is in use before it is sent, in the broker’s words', async () => {
   const { state, user, api } = renderApp(`${A}/settings`, freightState());
+  threeStreamsTooFew(api);
   await user.click(await screen.findByRole('button', { name: 'Change limits' }));
   const dialog = await screen.findByRole('dialog');
   const streams = within(dialog).getByLabelText('Streams');
@@ -68,6 +70,7 @@ it('restores a deleted stream from the list', async () => {
 it('accepts an invitation whose token is in no address afterwards', async () => {
   window.history.replaceState(null, '', '/invitation#token=a-token-from-the-mail');
   const { api } = renderApp('/invitation', freightState());
+  api.refuse('POST', /preview$/, 404, 'not_found', 'No such invitation.', ({ body }) => body.token !== 'a-token-from-the-mail');
   expect(await screen.findByRole('heading', { name: 'Join Meridian Freight' })).toBeTruthy();
   expect(window.location.hash).toBe('');
   expect(api.calls.some((call) => call.includes('a-token'))).toBe(false);

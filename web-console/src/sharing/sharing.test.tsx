@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { freightState } from '../../testing/freight';
 import { renderApp } from '../../testing/render-app';
 import { IDS } from '../../testing/seed';
+import { OFFER } from '../../testing/responses/sharing';
 
 const A = `/accounts/${IDS.account}/sharing`;
 
@@ -48,5 +49,5 @@ it('accepts an offer and goes on to its import', async () => {
   const dialog = await screen.findByRole('dialog', { name: /Import tolls/ });
   expect(within(dialog).getByLabelText<HTMLInputElement>('Subject there').value).toBe('tolls.eu.*');
   await user.click(within(dialog).getByRole('button', { name: 'Create import' }));
-  await expect.poll(() => state.access.imports.some((entry) => entry.name === 'tolls' && entry.share_id === 'shr_offer')).toBe(true);
+  await expect.poll(() => state.access.imports.some((entry) => entry.name === 'tolls' && entry.share_id === OFFER.share_id)).toBe(true);
 });

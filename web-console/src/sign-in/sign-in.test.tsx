@@ -2,12 +2,28 @@ import { screen, within } from '@testing-library/react';
 import { expect, it } from 'vitest';
 import { IDS } from '../../testing/ids';
 import { renderApp } from '../../testing/render-app';
-import { emptyState, type TestingState } from '../../testing/seed';
-import { APP_CODE, type SignInState } from '../../testing/sign-in-routes';
+import { emptyState, type SignInState, type TestingState } from '../../testing/seed';
+import type { Fault } from '../../testing/api';
 import { ssoLoginUrl } from './parts';
+import { requireSignIn } from '../../testing/stated';
 
 const ACCOUNT = `/accounts/${IDS.account}`;
 const SETTINGS = `/orgs/${IDS.org}/sign-in`;
+
+const APP_CODE = '287082';
+
+function invalid(method: string, path: RegExp, field: string, reason: string, when: Fault['when']): Fault {
+  const more = { invalid_parameters: [{ field, reason, rule: 'invalid', source: 'body' }] };
+  return { method, path, status: 422, code: 'validation_failed', detail: reason, more, when };
+}
+
+const WRONG_CODE = invalid(
+  'POST',
+  /verify|confirm/,
+  'code',
+  'The code is wrong.',
+  ({ body }) => body.code !== APP_CODE,
+);
 
 function stateWith(change: Partial<SignInState>): TestingState {
   const state = emptyState();
@@ -16,7 +32,10 @@ function stateWith(change: Partial<SignInState>): TestingState {
 }
 
 it('asks a pending session for its code and then opens the page of the address', async () => {
-  const { user } = renderApp(ACCOUNT, stateWith({ secondFactor: 'pending' }));
+  const { api, user } = renderApp(ACCOUNT, stateWith({ secondFactor: 'pending' }));
+  const pending = () => api.state.signIn.secondFactor === 'pending';
+  api.refuse('GET', /principal|orgs|accounts/, 403, 'second_factor_required', 'Give your code first.', pending);
+  api.faults.push(WRONG_CODE);
   await screen.findByRole('heading', { name: 'Enter your code' });
   await user.type(screen.getByLabelText('Code'), '000000{Enter}');
   await screen.findByText('The code is wrong.');
@@ -26,7 +45,9 @@ it('asks a pending session for its code and then opens the page of the address',
 });
 
 it('leads from a refused account through the set-up and back', async () => {
-  const { user } = renderApp(ACCOUNT, stateWith({ requireSecondFactor: true }));
+  const { api, user } = renderApp(ACCOUNT);
+  requireSignIn(api, 'second_factor');
+  api.faults.push(WRONG_CODE);
   await screen.findByRole('heading', { name: 'Meridian Freight requires a second factor' });
   await user.click(screen.getByText('Set up a second factor'));
   await user.click(await screen.findByText('Set up an app'));
@@ -38,16 +59,20 @@ it('leads from a refused account through the set-up and back', async () => {
 });
 
 it('shows a requirement as soon as a call is refused for it', async () => {
-  const { user, state } = renderApp(SETTINGS);
+  const { user, api } = renderApp(SETTINGS);
   await user.click(await screen.findByLabelText('Require a second factor'));
-  state.signIn.requireSso = true;
+  requireSignIn(api, 'sso');
   await user.click(screen.getByText('Save requirements'));
   await screen.findByRole('heading', { name: 'Meridian Freight requires single sign-on' });
   screen.getByText(/As an owner/);
 });
 
 it('saves and removes a provider, and shows refusals at their fields', async () => {
-  const { user, state } = renderApp(SETTINGS);
+  const { api, user, state } = renderApp(SETTINGS);
+  api.faults.push(
+    invalid('PUT', /policy$/, 'require_sso', 'Set a provider first.', ({ body }) => body.require_sso),
+    invalid('PUT', /sso$/, 'client_secret', 'A secret is needed.', ({ body }) => !body.client_secret),
+  );
   await user.click(await screen.findByLabelText('Require single sign-on'));
   await user.click(screen.getByText('Save requirements'));
   await screen.findByText('Set a provider first.');

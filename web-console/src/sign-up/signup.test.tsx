@@ -2,6 +2,7 @@ import { screen } from '@testing-library/react';
 import { expect, it } from 'vitest';
 import { renderApp } from '../../testing/render-app';
 import { emptyState } from '../../testing/seed';
+import { onlyCode, usedLinks } from '../../testing/stated';
 
 /** Leaves out what the frame reads for its links and prices. */
 const ownCalls = (calls: string[]) => calls.filter((call) => call !== 'GET /v1/links' && call !== 'GET /v1/plans');
@@ -26,6 +27,7 @@ it('blocks a short password and says why, before anything is sent', async () => 
 
 it('goes on to the code, says what a wrong one means, and keeps address and sign-up out of the URL', async () => {
   const { api, router, user } = renderApp('/signup', signedOut());
+  onlyCode(api, '419072');
   await user.type(await screen.findByLabelText('Work e-mail'), 'ines@meridian-freight.example');
   await user.click(screen.getByRole('button', { name: 'Create account' }));
   await user.type(await screen.findByLabelText('Six-digit code'), '1 2 3 4 5 6');
@@ -38,6 +40,7 @@ it('goes on to the code, says what a wrong one means, and keeps address and sign
 
 it('takes the token of the mail’s link out of the address and confirms only on a press', async () => {
   const { api, router, user } = renderApp('/verify?token=token-from-the-mail-0001', signedOut());
+  usedLinks(api);
   expect(await screen.findByRole('button', { name: 'Confirm my address' })).toBeTruthy();
   await expect.poll(() => router.state.location.href).toBe('/verify');
   expect(ownCalls(api.calls)).toEqual([]);
@@ -57,6 +60,7 @@ it('asks for a new password and says the same for every address', async () => {
 
 it('takes the token of the reset link out of the address and sends it with the new password', async () => {
   const { api, router, user } = renderApp('/reset-password#token=token-from-the-mail-0002', signedOut());
+  usedLinks(api);
   await user.type(await screen.findByLabelText('New password'), 'correct horse battery');
   await expect.poll(() => router.state.location.href).toBe('/reset-password');
   await user.click(screen.getByRole('button', { name: 'Set the password' }));

@@ -16,5 +16,7 @@ it('schedules snapshots, shows why a run failed, and offers a download', async (
   await screen.findAllByText('There is no room.');
 
   await user.click(screen.getByLabelText(/^Download the snapshot/));
-  expect((await screen.findByText('Download ZIP file')).getAttribute('href')).toMatch(/snapshots\/snap_1\/content$/);
+  expect((await screen.findByText('Download ZIP file')).getAttribute('href')).toMatch(
+    /snapshots\/snap_0{25}1\/content$/,
+  );
 });

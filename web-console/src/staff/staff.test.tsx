@@ -84,15 +84,16 @@ it('sends typed sizes, times and amounts as exact values', async () => {
 });
 
 it('repeats a grant under the same key after billing gave no answer', async () => {
-  const { user, api, billing } = asStaff();
+  const { user, api } = asStaff();
   await user.click(await screen.findByText('Grant credit'));
   const dialog = within(await screen.findByRole('dialog'));
   await user.type(dialog.getByLabelText('Amount in USD'), '5');
   const handle = vi.spyOn(api, 'handle');
-  billing.away = true;
+  api.refuse('POST', /credits$/, 503, 'unavailable', 'The billing service does not answer.');
   await user.type(dialog.getByLabelText('Reason'), 'x{Enter}');
   await dialog.findByText('The billing service does not answer.');
-  billing.away = false;
+  api.faults = [];
+  api.amend('POST', /credits$/, { state: 'granted' });
   await user.click(dialog.getByText('Grant credit', { selector: 'button' }));
   await screen.findByText('Credit of $5.00 granted.');
   const keys = handle.mock.calls.flatMap(([request]) => request.headers.get('idempotency-key') ?? []);

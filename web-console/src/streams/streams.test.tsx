@@ -90,7 +90,8 @@ it('says why a protected stream is not deleted', async () => {
   const state = freightState();
   const entry = state.streams.get('FUEL_CARDS');
   if (entry) entry.stream.deletion_protection = true;
-  const { user } = renderApp(`${A}/streams/FUEL_CARDS`, state);
+  const { api, user } = renderApp(`${A}/streams/FUEL_CARDS`, state);
+  api.refuse('DELETE', /FUEL_CARDS$/, 409, 'deletion_protected', 'FUEL_CARDS is protected from deletion.');
   await user.click(await screen.findByRole('button', { name: /More actions/ }));
   await user.click(await screen.findByRole('menuitem', { name: 'Delete stream' }));
   expect(await screen.findByText(/FUEL_CARDS is protected from deletion/)).toBeTruthy();

@@ -1,8 +1,7 @@
-import type { AdvisorStatus, Finding } from '../src/advisor/api';
-import type { Alert, Channel, Delivery, Rule } from '../src/alerts/api';
-import { type Answer, type Call, page } from './call';
-import { IDS } from './ids';
-import type { TestingState } from './seed';
+import type { Finding } from '../../src/advisor/api';
+import type { Alert, Channel, Delivery, Rule } from '../../src/alerts/api';
+import { ACCOUNT, type Call, ORG, page, routes } from '../call';
+import { IDS } from '../ids';
 
 const AT = '2026-11-30T09:00:00.000Z';
 const STAMPS = { created_at: AT, updated_at: AT, etag: '"v0"' };
@@ -105,26 +104,21 @@ const SETTINGS = {
   outage_after: '2m',
 };
 
-/** Read-only answers: one finding and one alert where the account has the stream ORDERS. */
-export function advisorAnswer(state: TestingState, call: Call): Answer | null {
-  if (call.method !== 'GET') return null;
-  const [, , , part, channel] = call.parts;
-  const busy = state.streams.has('ORDERS');
-  const rows = (row: unknown) => page(busy && (call.query.get('filter[state]') ?? 'open') === 'open' ? [row] : []);
-  switch (part) {
-    case 'advisor': {
-      const counts = { critical: 0, warning: busy ? 1 : 0, info: 0, dismissed: 0, omitted: 0 };
-      return [200, { checked_at: AT, complete: true, ...counts, settings: SETTINGS } satisfies AdvisorStatus];
-    }
-    case 'findings':
-      return rows(FINDING);
-    case 'alerts':
-      return rows(ALERT);
-    case 'alert-rules':
-      return rows(RULE);
-    case 'notification-channels':
-      return rows(channel ? DELIVERY : CHANNEL);
-    default:
-      return null;
-  }
-}
+/** A list with one open row if the account has the stream ORDERS. */
+const one =
+  (row: object) =>
+  ({ state, query }: Call) =>
+    page(state.streams.has('ORDERS') && (query['filter[state]'] ?? 'open') === 'open' ? [row] : []);
+
+export const advisorRoutes = [
+  routes(ACCOUNT, {
+    'GET /advisor': ({ state }) => {
+      const counts = { critical: 0, warning: Number(state.streams.has('ORDERS')), info: 0, dismissed: 0, omitted: 0 };
+      return { checked_at: AT, complete: true, ...counts, settings: SETTINGS };
+    },
+    'GET /findings': one(FINDING),
+    'GET /alerts': one(ALERT),
+    'GET /alert-rules': one(RULE),
+  }),
+  routes(`${ORG}/notification-channels`, { GET: one(CHANNEL), 'GET /{channel}/deliveries': one(DELIVERY) }),
+];

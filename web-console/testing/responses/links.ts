@@ -1,8 +1,8 @@
-import type { AccessCheck, Connection, ConnectionDetail, ConnectionEvent } from '../src/connections/api';
-import type { EdgeSite, EdgeSiteStatus } from '../src/edge-sites/api';
-import { type Answer, type Call, page } from './call';
-import { IDS, iso } from './ids';
-import type { TestingState } from './seed';
+import type { AccessCheck, Connection, ConnectionEvent } from '../../src/connections/api';
+import type { EdgeSite, EdgeSiteStatus } from '../../src/edge-sites/api';
+import { ACCOUNT, type Call, page, routes } from '../call';
+import { idOf, IDS, iso } from '../ids';
+import { type TestingState } from '../seed';
 
 export const SITE = 'edge_01J9ZQ4T7YJ3M5X8R2B6C0D1EF';
 export const CONNECTION = 'k3x7q2m4abcd-42';
@@ -53,7 +53,7 @@ function site(state: TestingState): EdgeSite {
     domain: 'depot-hamburg',
     api_prefix: '$JS.depot-hamburg.API',
     region: null,
-    user_id: state.users[0]?.id ?? '',
+    user_id: state.users[0]?.id ?? idOf('usr', 'edge'),
     signing_key_group_id: IDS.group,
     credential_expires_at: iso(state.now() + 300 * 86_400_000),
     edge_streams: [{ name: 'SCANS', subjects: ['scans.>'] }],
@@ -102,24 +102,27 @@ const ACCESS: AccessCheck = {
   syncing: false,
 };
 
-/** Reads of connections and edge sites: one of each in an account that has connections. Null for other calls. */
-export function linkAnswer(state: TestingState, call: Call): Answer | null {
-  const [, kind, , part, name] = call.parts;
-  const rows = <Row>(row: Row) => (state.connections > 0 ? [row] : []);
-  const merged = (data: unknown[]): Answer => [
-    200,
-    { data, page: { next: null, prev: null, size: 50 }, total: data.length, missing: [] },
-  ];
-  if (call.method !== 'GET') return null;
-  if (kind === 'edge-sites') return [200, part === 'status' ? status(state) : site(state)];
-  if (kind === 'users' && part === 'access') return [200, ACCESS];
-  if (kind !== 'accounts') return null;
-  if (part === 'connections' && name) {
-    const subscriptions = [{ subject: 'orders.*.paid', queue: 'checkout', delivered: '48210' }];
-    return [200, { connection: client(state), subscriptions, consumers: [] } satisfies ConnectionDetail];
-  }
-  if (part === 'connections') return merged(rows(client(state)));
-  if (part === 'connection-events') return merged(rows(refusal(state)));
-  if (part === 'edge-sites') return page(rows(site(state)));
-  return part === 'edge-site-statuses' ? page(rows(status(state))) : null;
-}
+/** A list with one row if the account has connections. */
+const one =
+  (row: (state: TestingState) => object) =>
+  ({ state }: Call) => ({
+    ...page(state.connections ? [row(state)] : []),
+    total: Math.sign(state.connections),
+    missing: [],
+  });
+
+export const linksRoutes = [
+  routes(ACCOUNT, {
+    'GET /connections': one(client),
+    'GET /connections/{connection}': ({ state }) => ({
+      connection: client(state),
+      subscriptions: [{ subject: 'orders.*.paid', queue: 'checkout', delivered: '48210' }],
+      consumers: [],
+    }),
+    'GET /connection-events': one(refusal),
+    'GET /edge-sites': one(site),
+    'GET /edge-site-statuses': one(status),
+  }),
+  routes('/v1/edge-sites/{site}', { GET: ({ state }) => site(state), 'GET /status': ({ state }) => status(state) }),
+  routes('/v1/users/{user}', { 'GET /access': () => ACCESS }),
+];

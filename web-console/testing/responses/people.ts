@@ -1,0 +1,57 @@
+import type { ApiToken, Role } from '../../src/api/types';
+import { assignment, makeToken, ME } from '../access-state';
+import { added, type Call, found, ORG, page, remove, routes } from '../call';
+import { DAY, iso, newId } from '../ids';
+import { type TestingState } from '../seed';
+
+const byId = <T extends { id: string }>(rows: T[], id: unknown) => found(rows.find((row) => row.id === id));
+const withSecret = (token: ApiToken) => ({
+  token,
+  secret: `${token.prefix}TESTINGSECRETNOTATOKEN0000000000000`,
+  code: null,
+});
+const tokensOf = (state: TestingState, id: string) => page(state.access.tokens.filter(({ owner }) => owner.id === id));
+const serviceAccount = (state: TestingState, id: string) =>
+  ({ kind: 'service_account', id, name: byId(state.access.serviceAccounts, id).name }) as const;
+const createToken = ({ state, body, now }: Call, owner: ApiToken['owner']) =>
+  withSecret(added(state.access.tokens, makeToken(owner, String(body.name), body, now)));
+
+export const peopleRoutes = [
+  routes(ORG, {
+    'GET /members': ({ state }) => page(state.access.members),
+    'PATCH /members/{member}': ({ state, id, body }) => Object.assign(byId(state.access.members, id), body),
+    'DELETE /members/{member}': ({ state, id }) => remove(state.access.members, (row) => row.id === id),
+    'GET /invitations': ({ state }) => page(state.access.invitations),
+    'POST /invitations': ({ state: { access }, body }) => {
+      access.invitations.unshift({ ...found(access.invitations[0]), id: newId('inv'), ...body });
+      return access.invitations[0];
+    },
+    'GET /role-assignments': ({ state }) => page(state.access.assignments),
+    'POST /role-assignments': ({ state, body, now }) => {
+      const principal = serviceAccount(state, String(body.principal_id));
+      return added(state.access.assignments, assignment(principal, body.role as Role, String(body.project_id), now));
+    },
+    'GET /service-accounts': ({ state }) => page(state.access.serviceAccounts),
+    'GET /tokens': ({ state }) => page(state.access.tokens),
+  }),
+  routes('/v1', {
+    'POST /invitations/preview': ({ state, now }) => ({
+      organization_name: state.orgName,
+      email: state.person.email,
+      role: 'developer',
+      invited_by: 'Ruben Aalto',
+      expires_at: iso(now + 6 * DAY),
+    }),
+    'DELETE /invitations/{invitation}': ({ state, id }) => (byId(state.access.invitations, id).state = 'revoked'),
+    'GET /service-accounts/{service_account}/tokens': ({ state, id }) => tokensOf(state, id),
+    'POST /service-accounts/{service_account}/tokens': (call) => createToken(call, serviceAccount(call.state, call.id)),
+    'POST /tokens/{token}/actions/rotate': ({ state, id, body, now }) => {
+      const token = byId(state.access.tokens, id);
+      if (body.overlap) token.previous_valid_until = iso(now + DAY);
+      return withSecret(token);
+    },
+    'GET /me/tokens': ({ state }) => tokensOf(state, ME),
+    'POST /me/tokens': (call) => createToken(call, { kind: 'user', id: ME, name: call.state.person.email }),
+    'DELETE /me/tokens/{token}': ({ state, id }) => (byId(state.access.tokens, id).state = 'revoked'),
+  }),
+];
