@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
@@ -22,7 +24,10 @@ import io.penstock.controlplane.tenants.group.GroupScopes;
 import io.penstock.controlplane.tenants.group.PermissionSet;
 import io.penstock.controlplane.tenants.group.ScopeTemplate;
 import io.penstock.protocol.Subjects;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -34,6 +39,7 @@ import java.util.function.Predicate;
 
 /** Whether a user may publish or subscribe. The broker decides, by the claims that are in force. */
 @Path("/v1")
+@Tag("connections")
 @Produces("application/json")
 @RunOnVirtualThread
 public class AccessResource {
@@ -72,20 +78,57 @@ public class AccessResource {
     }
 
     /** The entry that decides: as it is in force, as it was written, and where. */
-    public record AccessRule(String subject, String template, String source) {}
+    @Schema
+    public record AccessRule(
+            @Doc("The entry as it is in force.") String subject,
+
+            @Doc("The entry before its functions were filled in.")
+            String template,
+
+            @Doc(values = {"signing_key_group", "preset", "default_permissions", "service"})
+            String source) {}
 
     /** The verdict and its reason. */
+    @Schema
     public record AccessCheck(
             boolean allowed,
+
+            @Doc(
+                    values = {
+                        "allow_rule",
+                        "no_allow_list",
+                        "deny_rule",
+                        "not_in_allow_list",
+                        "other_queue",
+                        "reserved",
+                        "restricted",
+                        "login_refused"
+                    })
             String reason,
-            AccessRule rule,
+
+            @Nullable AccessRule rule,
+
+            @Nullable @Doc("The cause of `restricted` and `login_refused`.")
             String detail,
+
+            @Nullable @Doc("The subject that was judged, if a mapping changes it.")
             String mappedTo,
+
+            @Doc("Deny entries whose messages an allowed wildcard subscription does not get.")
             List<String> withheld,
+
+            @Doc("A refused subject is still allowed as the reply to a received request.")
             boolean repliesAllowed,
-            String signingKeyGroupId,
+
+            @Doc(id = "skg") String signingKeyGroupId,
             String signingKeyGroupName,
+
+            @Doc(
+                    value = "Whether the user can log in now. Without a valid JWT the answer is for its next one.",
+                    values = {"valid", "none", "disabled"})
             String credential,
+
+            @Doc("A change of the group has not reached the broker yet.")
             boolean syncing) {}
 
     private record Facts(UserKeys.Login login, GroupEntity group, ScopeTemplate template, PermissionSet defaults) {}
@@ -93,11 +136,19 @@ public class AccessResource {
     @GET
     @Requires(Permission.CREDENTIALS_READ)
     @Path("/users/{user}/access")
+    @Endpoint(id = "checkAccess", summary = "Ask whether a user may publish or subscribe")
     public AccessCheck check(
             @PathParam("user") String user,
-            @QueryParam("action") String action,
-            @QueryParam("subject") String subject,
-            @QueryParam("queue") String queue) {
+            @QueryParam("action")
+                    @Doc(
+                            value = "What the user would do.",
+                            values = {"publish", "subscribe"},
+                            required = true)
+                    String action,
+            @QueryParam("subject")
+                    @Doc(value = "With wildcards only for `subscribe`.", maxLength = 255, required = true)
+                    String subject,
+            @QueryParam("queue") @Doc(value = "The queue group of a subscription.", maxLength = 255) String queue) {
         Facts facts = tenancy.onResource(request.principal(), user, scope -> facts(scope, user));
         ObjectNode question =
                 question(action, subject == null ? "" : subject.strip(), queue == null ? "" : queue.strip());

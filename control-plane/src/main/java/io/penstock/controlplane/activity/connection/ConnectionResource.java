@@ -5,15 +5,20 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.activity.connection.NodeQuestions.Operation;
 import io.penstock.controlplane.activity.connection.NodeQuestions.Row;
 import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Param;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.provisioning.credential.UserKeys;
 import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -22,14 +27,15 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Who is connected to an account, and who was disconnected or refused. */
 @Path("/v1")
+@Tag("connections")
 @Produces("application/json")
 @RunOnVirtualThread
 public class ConnectionResource {
@@ -55,6 +61,62 @@ public class ConnectionResource {
     @GET
     @Requires(Permission.CREDENTIALS_READ)
     @Path("/accounts/{account}/connections")
+    @Endpoint(
+            id = "listConnections",
+            summary = "List the clients and leaf links on all nodes",
+            parameters = {"PageSize", "PageAfter"})
+    @Param(
+            name = "sort",
+            doc =
+                    @Doc(
+                            value = "A leading `-` sorts descending.",
+                            values = {
+                                "connected_at",
+                                "-connected_at",
+                                "last_active_at",
+                                "-last_active_at",
+                                "name",
+                                "-name",
+                                "user",
+                                "-user",
+                                "rtt",
+                                "-rtt",
+                                "subscriptions",
+                                "-subscriptions",
+                                "pending_bytes",
+                                "-pending_bytes",
+                                "in_messages",
+                                "-in_messages",
+                                "in_bytes",
+                                "-in_bytes",
+                                "out_messages",
+                                "-out_messages",
+                                "out_bytes",
+                                "-out_bytes"
+                            },
+                            byDefault = "-connected_at"))
+    @Param(
+            name = "filter[text]",
+            doc =
+                    @Doc(
+                            value = "A part of the client's name, user, address, language, version or id, in any case.",
+                            maxLength = 256))
+    @Param(name = "filter[user]", doc = @Doc(value = "Only those of this user.", maxLength = 256))
+    @Param(name = "filter[issuance]", doc = @Doc(value = "Only those of this JWT's key.", maxLength = 256))
+    @Param(name = "filter[node]", doc = @Doc(value = "Only those on this node.", maxLength = 256))
+    @Param(
+            name = "filter[kind]",
+            doc =
+                    @Doc(
+                            value = "Only this kind.",
+                            values = {"client", "websocket", "leaf"}))
+    @Param(
+            name = "filter[subject]",
+            doc = @Doc(value = "Only those with a subscription that overlaps this subject.", maxLength = 256))
+    @Param(
+            name = "filter[consumer]",
+            doc = @Doc(value = "Only those that have pulled from `STREAM/CONSUMER`.", maxLength = 511))
+    @Returns(schema = "ConnectionPage")
     public Merged<ConnectionViews.Connection> list(@PathParam("account") String account, @Context UriInfo uri) {
         return merged(account, uri, Operation.LIST, ConnectionQuery::connections, ConnectionViews::connection);
     }
@@ -62,6 +124,24 @@ public class ConnectionResource {
     @GET
     @Requires(Permission.CREDENTIALS_READ)
     @Path("/accounts/{account}/connection-events")
+    @Endpoint(
+            id = "listConnectionEvents",
+            summary = "List recent disconnects and refusals, newest first",
+            description = "Each node keeps up to 100 of each type for 24 hours, in memory.",
+            parameters = {"PageSize", "PageAfter"})
+    @Param(
+            name = "filter[type]",
+            doc =
+                    @Doc(
+                            value = "`refusal` is every type but `disconnect`.",
+                            values = {"refusal", "login", "permission", "limit", "slow_consumer", "disconnect"}))
+    @Param(
+            name = "filter[text]",
+            doc = @Doc(value = "A part of the reason, user, client's name or address, in any case.", maxLength = 256))
+    @Param(name = "filter[user]", doc = @Doc(value = "Only those of this user.", maxLength = 256))
+    @Param(name = "filter[issuance]", doc = @Doc(value = "Only those of this JWT's key.", maxLength = 256))
+    @Param(name = "filter[node]", doc = @Doc(value = "Only those on this node.", maxLength = 256))
+    @Returns(schema = "ConnectionEventPage")
     public Merged<ConnectionViews.Event> events(@PathParam("account") String account, @Context UriInfo uri) {
         return merged(account, uri, Operation.EVENTS, ConnectionQuery::events, ConnectionViews::event);
     }
@@ -94,6 +174,7 @@ public class ConnectionResource {
     @GET
     @Requires(Permission.CREDENTIALS_READ)
     @Path("/accounts/{account}/connections/{connection}")
+    @Endpoint(id = "getConnection", summary = "Read a connection with its subscriptions")
     public ConnectionViews.Detail get(@PathParam("account") String account, @PathParam("connection") String id) {
         access.require(account, Permission.CREDENTIALS_READ);
         Row row = one(account, id, Operation.GET);
@@ -103,16 +184,19 @@ public class ConnectionResource {
     @DELETE
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/accounts/{account}/connections/{connection}")
-    public Response kick(
+    @Endpoint(
+            id = "kickConnection",
+            summary = "Close a connection",
+            description = "The client can connect again while its credential is valid.")
+    public RestResponse<Object> kick(
             @PathParam("account") String account,
             @PathParam("connection") String id,
             @QueryParam("dry_run") boolean dryRun) {
         access.require(account, Permission.CREDENTIALS_WRITE);
         Row row = one(account, id, Operation.GET);
         if (dryRun) {
-            return Response.ok(DryRuns.action(
-                            Map.of("connections", 1L), "The client can connect again while its credential is valid."))
-                    .build();
+            return DryRuns.answer(DryRuns.action(
+                    Map.of("connections", 1L), "The client can connect again while its credential is valid."));
         }
         audit.around(
                 account,
@@ -126,7 +210,7 @@ public class ConnectionResource {
                         "ip",
                         row.text("ip")),
                 () -> one(account, id, Operation.KICK).fields());
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     /** A client chooses its name, and must not be able to make the audit event fail with it. */

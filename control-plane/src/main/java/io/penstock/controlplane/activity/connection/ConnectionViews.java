@@ -1,9 +1,12 @@
 package io.penstock.controlplane.activity.connection;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.controlplane.provisioning.credential.IssuanceEntity;
 import io.penstock.controlplane.provisioning.credential.UserKeys;
+import jakarta.annotation.Nullable;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -15,51 +18,89 @@ public final class ConnectionViews {
     private ConnectionViews() {}
 
     /** The ids are null for a key that the control plane did not issue. */
-    public record Credential(String userId, String userName, String issuanceId, String publicKey) {}
+    @Schema(name = "ConnectionCredential")
+    public record Credential(
+            @Nullable @Doc(id = "usr") String userId,
+            @Doc("The name in the JWT.") String userName,
+            @Nullable @Doc(id = "iss") String issuanceId,
+            String publicKey) {}
 
     /** A client or a leaf link. */
+    @Schema
     public record Connection(
             String id,
-            String kind,
+            @Doc(values = {"client", "websocket", "leaf"}) String kind,
             Credential credential,
+
+            @Nullable @Doc("What the client or leaf server calls itself.")
             String name,
-            String language,
-            String version,
+
+            @Nullable String language,
+            @Nullable String version,
             String ip,
             int port,
-            String tlsVersion,
+            @Nullable @Doc("Null without TLS.") String tlsVersion,
             String node,
-            String cluster,
+            @Nullable String cluster,
             Instant connectedAt,
             Instant lastActiveAt,
+
+            @Nullable @Doc(value = "Round trip of the last ping; null before the first.", format = "duration-go")
             String rtt,
+
             long subscriptions,
+
+            @Doc("Output that waits for the client to read.")
             long pendingBytes,
+
+            @Doc(value = "Published by the client.", format = "uint64")
             String inMessages,
+
             long inBytes,
+
+            @Doc(value = "Delivered to the client.", format = "uint64")
             String outMessages,
+
             long outBytes) {}
 
     /** One subscription of a connection. */
-    public record Subscription(String subject, String queue, String delivered) {}
+    @Schema(name = "ConnectionSubscription")
+    public record Subscription(
+            String subject,
+            @Nullable String queue,
+            @Doc(format = "uint64") String delivered) {}
 
     /** A consumer that a connection has pulled from. */
+    @Schema(name = "ConnectionConsumer")
     public record Pulled(String stream, String consumer) {}
 
     /** A connection with what it listens to. */
-    public record Detail(Connection connection, List<Subscription> subscriptions, List<Pulled> consumers) {}
+    @Schema(name = "ConnectionDetail")
+    public record Detail(
+            Connection connection,
+            @Doc("At most 500.") List<Subscription> subscriptions,
+
+            @Doc(value = "The last 16 consumers that it began to pull from.")
+            List<Pulled> consumers) {}
 
     /** A disconnect or refusal, and how often it happened to the same client. */
+    @Schema(name = "ConnectionEvent")
     public record Event(
             String id,
+
+            @Doc(values = {"login", "permission", "limit", "slow_consumer", "disconnect"})
             String type,
-            String reason,
-            String kind,
+
+            @Doc("The broker's words.") String reason,
+            @Doc(values = {"client", "websocket", "leaf"}) String kind,
             Credential credential,
-            String name,
+            @Nullable String name,
             String ip,
             String node,
+
+            @Doc("How often it happened to this credential, name and address on this node.")
             long count,
+
             Instant firstAt,
             Instant lastAt) {}
 

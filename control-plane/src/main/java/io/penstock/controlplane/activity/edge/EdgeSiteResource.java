@@ -4,14 +4,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.clients.command.Outcome;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
@@ -20,7 +22,11 @@ import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.provisioning.credential.SiteUsers;
 import io.penstock.controlplane.streams.stream.ExternalSources;
 import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.inject.Inject;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
@@ -35,15 +41,16 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Edge sites. A site's credential is issued and rotated like any other, for the user in {@code user_id}. */
 @Path("/v1")
+@Tag("edge-sites")
 @Produces("application/json")
 @RunOnVirtualThread
 public class EdgeSiteResource {
@@ -60,7 +67,6 @@ public class EdgeSiteResource {
     private final DryRuns dryRuns;
     private final Idempotency idempotency;
     private final Paging paging;
-    private final Bodies bodies;
 
     @Inject
     EdgeSiteResource(
@@ -76,8 +82,7 @@ public class EdgeSiteResource {
             Commands commands,
             DryRuns dryRuns,
             Idempotency idempotency,
-            Paging paging,
-            Bodies bodies) {
+            Paging paging) {
         this.request = request;
         this.tenancy = tenancy;
         this.access = access;
@@ -91,34 +96,73 @@ public class EdgeSiteResource {
         this.dryRuns = dryRuns;
         this.idempotency = idempotency;
         this.paging = paging;
-        this.bodies = bodies;
     }
 
     /** A new site. */
+    @Schema(input = true)
     public record EdgeSiteCreate(
-            @NotNull(message = "a name is needed") String name,
+            @Doc(value = "Any text on one line, unique in the account.", minLength = 1, maxLength = 100)
+            @NotNull(message = "a name is needed")
+            String name,
 
+            @Doc(
+                    value = "Made from the name when left out. It cannot be changed.",
+                    pattern = "^[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?$",
+                    maxLength = 40,
+                    examples = "shop-1")
             @Pattern(regexp = SiteFiles.DOMAIN, message = SiteFiles.DOMAIN_RULE)
             String domain,
 
+            @Nullable @Doc("The region that the site dials; null is the account's home region.")
             String region,
+
+            @Doc(
+                    value = "A group that allows only leaf connections. Left out: the account's group `edge-sites`, "
+                            + "which starts with the permissions of `default`.",
+                    id = "skg")
             String signingKeyGroupId,
+
+            @Doc(
+                    value = "Streams on the site's server. The configuration keeps their subjects off the link.",
+                    maxItems = 32)
             List<EdgeStream> edgeStreams) {}
 
     /** What may be changed. */
-    public record EdgeSitePatch(String name, String region, List<EdgeStream> edgeStreams) {}
+    @Schema(input = true)
+    public record EdgeSitePatch(
+            @Doc(value = "Any text on one line, unique in the account.", minLength = 1, maxLength = 100)
+            String name,
+
+            @Nullable @Doc("The region that the site dials; null is the account's home region.")
+            String region,
+
+            @Nullable
+            @Doc(
+                    value = "Streams on the site's server. The configuration keeps their subjects off the link.",
+                    maxItems = 32)
+            List<EdgeStream> edgeStreams) {}
 
     /** An edge stream, and the stream here that is to copy it. Without subjects it is one that the site has already. */
+    @Schema(input = true)
     public record CollectRequest(
+            @Doc(value = "The stream at the site.", minLength = 1, maxLength = 255)
             @NotNull(message = "the name of the stream at the edge is needed")
             String edgeStream,
 
+            @Doc(
+                    value = "Its subjects; may be left out for an edge stream that the site has.",
+                    minItems = 1,
+                    maxItems = 32,
+                    maxLength = 255)
             List<String> subjects,
+
+            @Doc(value = "The stream here; by default of the same name.", minLength = 1, maxLength = 255)
             String stream) {}
 
     @GET
     @Requires(Permission.CREDENTIALS_READ)
     @Path("/accounts/{account}/edge-sites")
+    @Endpoint(id = "listEdgeSites", summary = "List edge sites")
     public Paging.Page<SiteViews.EdgeSite> list(
             @PathParam("account") String account, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
         Window window = paging.window(uri);
@@ -135,6 +179,7 @@ public class EdgeSiteResource {
     @GET
     @Requires(Permission.CREDENTIALS_READ)
     @Path("/accounts/{account}/edge-site-statuses")
+    @Endpoint(id = "listEdgeSiteStatuses", summary = "List the state of edge sites")
     public Paging.Page<SiteStatuses.Status> statuses(@PathParam("account") String account, @Context UriInfo uri) {
         Window window = paging.window(uri);
         Paging.Page<EdgeSiteEntity> page = access.require(
@@ -149,21 +194,32 @@ public class EdgeSiteResource {
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/accounts/{account}/edge-sites")
     @Consumes("application/json")
-    public Response create(@PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        EdgeSiteCreate form = bodies.read(body, EdgeSiteCreate.class);
-        return commands.create(account, dryRun, body, EdgeSites.PATH, scope -> sites.create(scope, account, form));
+    @Endpoint(
+            id = "createEdgeSite",
+            summary = "Create an edge site and its user",
+            description = "Get its credential from `/v1/users/{user_id}/actions/issue`. An account has as many "
+                    + "sites as its limit `leaf_nodes`.",
+            parameters = "IdemKey")
+    @Returns(status = 201)
+    public RestResponse<SiteViews.EdgeSite> create(
+            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<EdgeSiteCreate> body) {
+        EdgeSiteCreate form = body.read();
+        return commands.create(
+                account, dryRun, body.bytes(), EdgeSites.PATH, scope -> sites.create(scope, account, form));
     }
 
     @GET
     @Requires(Permission.CREDENTIALS_READ)
     @Path("/edge-sites/{site}")
-    public Response get(@PathParam("site") String id) {
-        return Etags.answer(on(id, scope -> views.site(scope, sites.get(scope, id))));
+    @Endpoint(id = "getEdgeSite", summary = "Read an edge site with its configuration")
+    public RestResponse<SiteViews.EdgeSite> get(@PathParam("site") String id) {
+        return Etags.ok(on(id, scope -> views.site(scope, sites.get(scope, id))));
     }
 
     @GET
     @Requires(Permission.CREDENTIALS_READ)
     @Path("/edge-sites/{site}/status")
+    @Endpoint(id = "getEdgeSiteStatus", summary = "Read the state, round trip, reconnects and lag of an edge site")
     public SiteStatuses.Status status(@PathParam("site") String id) {
         EdgeSiteEntity site = on(id, scope -> sites.get(scope, id));
         return statuses.of(List.of(site)).getFirst();
@@ -173,13 +229,14 @@ public class EdgeSiteResource {
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/edge-sites/{site}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(
+    @Endpoint(id = "updateEdgeSite", summary = "Change an edge site", parameters = "IfMatchRequired")
+    public RestResponse<SiteViews.EdgeSite> update(
             @PathParam("site") String id,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        ObjectNode raw = bodies.object(body);
-        EdgeSitePatch given = bodies.read(body, EdgeSitePatch.class);
+            Body<EdgeSitePatch> body) {
+        ObjectNode raw = body.object();
+        EdgeSitePatch given = body.read();
         EdgeSitePatch patch =
                 raw.path("edge_streams").isNull() ? new EdgeSitePatch(given.name(), given.region(), List.of()) : given;
         return commands.update(
@@ -196,8 +253,15 @@ public class EdgeSiteResource {
     @Requires(Permission.STREAMS_WRITE)
     @Path("/edge-sites/{site}/actions/collect")
     @Consumes("application/json")
-    public Response collect(@PathParam("site") String id, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        CollectRequest form = bodies.read(body, CollectRequest.class);
+    @Endpoint(
+            id = "collectEdgeStream",
+            summary = "Collect an edge stream into a stream here",
+            description = "Adds the edge stream to the site, and a source to the stream here, which is created if "
+                    + "need be.",
+            parameters = "IdemKey")
+    public RestResponse<SiteViews.EdgeSite> collect(
+            @PathParam("site") String id, @QueryParam("dry_run") boolean dryRun, Body<CollectRequest> body) {
+        CollectRequest form = body.read();
         String stream = form.stream() == null ? form.edgeStream() : form.stream();
         Function<Scope, Outcome<SiteViews.EdgeSite>> note = scope -> {
             EdgeSiteEntity site = sites.get(scope, id);
@@ -211,12 +275,12 @@ public class EdgeSiteResource {
         String prefix = SiteFiles.apiPrefix(site.domain);
         if (dryRun) {
             sources.add(site.accountId, stream, form.edgeStream(), prefix, true);
-            return Response.ok(dryRuns.of(id, note)).build();
+            return DryRuns.answer(dryRuns.of(id, note));
         }
-        return idempotency.once(body, () -> {
+        return idempotency.once(body.bytes(), () -> {
             sources.add(site.accountId, stream, form.edgeStream(), prefix, false);
             SiteViews.EdgeSite after = on(id, note).after();
-            return new Idempotency.Answer(200, after, after, after.etag(), null);
+            return new Idempotency.Answer<>(200, after, after, after.etag(), null);
         });
     }
 
@@ -235,9 +299,13 @@ public class EdgeSiteResource {
     @DELETE
     @Requires(Permission.STREAMS_WRITE)
     @Path("/edge-sites/{site}/edge-streams/{edge_stream}")
-    public Response stopCollecting(
+    @Endpoint(
+            id = "stopCollectingEdgeStream",
+            summary = "Stop collecting an edge stream",
+            description = "Takes it from the site and from the sources of the streams here. No message is deleted.")
+    public RestResponse<Object> stopCollecting(
             @PathParam("site") String id,
-            @PathParam("edge_stream") String name,
+            @PathParam("edge_stream") @Doc(maxLength = 255) String name,
             @QueryParam("dry_run") boolean dryRun) {
         EdgeSiteEntity site = on(id, scope -> sites.get(scope, id));
         long streams = sources.remove(site.accountId, SiteFiles.apiPrefix(site.domain), name::equals, dryRun);
@@ -259,10 +327,19 @@ public class EdgeSiteResource {
     @DELETE
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/edge-sites/{site}")
-    public Response delete(
+    @Endpoint(
+            id = "deleteEdgeSite",
+            summary = "Delete an edge site and revoke its credentials",
+            parameters = "IfMatchRequired")
+    public RestResponse<Object> delete(
             @PathParam("site") String id,
             @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("remove_sources") boolean removeSources,
+            @QueryParam("remove_sources")
+                    @Doc(
+                            value =
+                                    "Also takes the site's sources from the streams that collect from it. Needs `streams:write`.",
+                            byDefault = "false")
+                    boolean removeSources,
             @QueryParam("dry_run") boolean dryRun) {
         SiteViews.EdgeSite site = on(id, scope -> {
             EdgeSiteEntity row = sites.current(scope, id, ifMatch);
@@ -272,10 +349,8 @@ public class EdgeSiteResource {
             if (removeSources) {
                 sources.remove(site.accountId(), site.apiPrefix(), _ -> true, true);
             }
-            return Response.ok(dryRuns.view(Outcome.deleted(site)
-                            .warning(
-                                    "The site's credentials are revoked. What it has not sent yet stays at the site.")))
-                    .build();
+            return DryRuns.answer(dryRuns.view(Outcome.deleted(site)
+                    .warning("The site's credentials are revoked. What it has not sent yet stays at the site.")));
         }
         int revoked = users.revoke(site.accountId(), site.userId());
         if (removeSources) {
@@ -285,7 +360,7 @@ public class EdgeSiteResource {
             sites.delete(scope, id, revoked);
             return null;
         });
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     private <T> T on(String id, Function<Scope, T> work) {

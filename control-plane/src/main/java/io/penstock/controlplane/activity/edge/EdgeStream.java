@@ -1,16 +1,30 @@
 package io.penstock.controlplane.activity.edge;
 
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
 
 /** A stream on a site's own server. Its subjects do not cross the link, so no other stream stores its messages too. */
-public record EdgeStream(String name, List<String> subjects) {
+@Schema(input = true)
+public record EdgeStream(
+        @Doc(minLength = 1, maxLength = 255, examples = "SENSORS", required = true)
+        String name,
+
+        @Doc(
+                value = "Each begins with a literal word.",
+                minItems = 1,
+                maxItems = 32,
+                maxLength = 255,
+                examples = "sensors.>",
+                required = true)
+        List<String> subjects) {
     static final int MAX_STREAMS = 32;
     static final int MAX_SUBJECTS = 32;
 

@@ -5,8 +5,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.activity.connection.ConnectionViews;
 import io.penstock.controlplane.clients.broker.Statuses;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.streams.stream.ExternalSources;
+import io.penstock.support.problem.ProblemException;
+import jakarta.annotation.Nullable;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Instant;
@@ -33,19 +36,38 @@ public class SiteStatuses {
     }
 
     /** A stream here that copies an edge stream; {@code status} is null when the broker does not tell. */
-    public record Collection(String stream, String edgeStream, JsonNode status) {}
+    @Schema(name = "EdgeCollection")
+    public record Collection(
+            String stream,
+            String edgeStream,
+            @Nullable @Doc(schema = "SourceStatus") JsonNode status) {}
 
     /** {@code collections} is null when the caller may not see streams or they cannot be listed. */
+    @Schema(name = "EdgeSiteStatus")
     public record Status(
-            String siteId,
+            @Doc(id = "edge") String siteId,
+
+            @Doc(
+                    value = "`unknown` when no link is seen and a node did not answer.",
+                    values = {"connected", "disconnected", "never_connected", "unknown"})
             String state,
-            List<ConnectionViews.Connection> links,
+
+            @Doc("The open links, newest first.") List<ConnectionViews.Connection> links,
+
+            @Nullable @Doc("The domain that the newest link named.")
             String reportedDomain,
-            int reconnects,
-            Instant lastDisconnectedAt,
-            String lastDisconnectReason,
+
+            @Doc("In the last 24 hours; at most 100.") int reconnects,
+            @Nullable Instant lastDisconnectedAt,
+            @Nullable String lastDisconnectReason,
+
+            @Nullable @Doc("The latest since the last link began.")
             ConnectionViews.Event lastRefusal,
+
+            @Nullable @Doc("Null without `streams:read`, or when the streams cannot be listed.")
             List<Collection> collections,
+
+            @Doc("Nodes and regions that did not answer; what they hold is left out.")
             List<String> missing) {}
 
     /** All sites are of one account. */

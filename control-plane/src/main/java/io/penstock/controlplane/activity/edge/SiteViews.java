@@ -2,12 +2,15 @@ package io.penstock.controlplane.activity.edge;
 
 import io.penstock.controlplane.clients.region.Region;
 import io.penstock.controlplane.clients.region.Regions;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.support.web.Etags;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.provisioning.credential.UserKeys;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
+import io.penstock.support.web.Etags;
+import jakarta.annotation.Nullable;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Instant;
 import java.util.List;
@@ -26,20 +29,50 @@ public class SiteViews {
     }
 
     /** An edge site. */
+    @Schema
     public record EdgeSite(
-            String id,
-            String accountId,
+            @Doc(id = "edge") String id,
+            @Doc(id = "acct") String accountId,
+
+            @Doc(value = "Any text on one line, unique in the account.", minLength = 1, maxLength = 100)
             String name,
+
+            @Doc(
+                    value = "The JetStream domain of the site's server.",
+                    pattern = "^[a-z0-9]([a-z0-9-]{0,38}[a-z0-9])?$",
+                    maxLength = 40,
+                    examples = "shop-1")
             String domain,
+
+            @Doc("`external.api` of a source or mirror that copies from the site.")
             String apiPrefix,
+
+            @Nullable @Doc("The region that the site dials; null is the account's home region.")
             String region,
+
+            @Doc(value = "The user that the site logs in as.", id = "usr")
             String userId,
-            String signingKeyGroupId,
+
+            @Doc(id = "skg") String signingKeyGroupId,
+
+            @Nullable @Doc("Null while the site has no valid credential.")
             Instant credentialExpiresAt,
+
+            @Doc(
+                    value = "Streams on the site's server. The configuration keeps their subjects off the link.",
+                    maxItems = 32)
             List<EdgeStream> edgeStreams,
+
+            @Doc("Empty when the service takes no leaf connections.")
             List<String> leafUrls,
+
+            @Doc("A nats-server configuration, to be saved as `<domain>.conf` beside `<domain>.creds`. It "
+                    + "holds no secret.")
             String configuration,
+
+            @Doc("For each edge stream, the command that creates it at the site.")
             List<String> commands,
+
             Instant createdAt,
             Instant updatedAt,
             String etag)

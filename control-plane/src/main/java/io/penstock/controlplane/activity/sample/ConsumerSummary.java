@@ -1,5 +1,8 @@
 package io.penstock.controlplane.activity.sample;
 
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
+import jakarta.annotation.Nullable;
 import java.time.Instant;
 import java.util.List;
 
@@ -8,24 +11,36 @@ import java.util.List;
  *
  * @param filterSubjects the first {@link StreamSummary#MOST_SUBJECTS}
  */
+@Schema
 public record ConsumerSummary(
         String streamName,
         String name,
         boolean durable,
-        String type,
+        @Doc(values = {"pull", "push"}) String type,
         String ackPolicy,
-        List<String> filterSubjects,
-        String numPending,
+        @Doc("The first 16.") List<String> filterSubjects,
+        @Doc(format = "uint64") String numPending,
         long numAckPending,
         long maxAckPending,
         long numRedelivered,
         long numWaiting,
-        Instant lastDeliveredAt,
+        @Nullable Instant lastDeliveredAt,
+
+        @Doc(value = "`num_pending` plus `num_ack_pending`.", format = "uint64")
         String lagMessages,
+
+        @Nullable @Doc("The age of the oldest message that is not acknowledged; null when unknown.")
         Double lagSeconds,
+
+        @Nullable @Doc("Deliveries, per second; null while unknown.")
         Double outRate,
+
+        @Nullable @Doc("Acknowledgements, per second; null while unknown.")
         Double ackRate,
+
+        @Nullable @Doc("Redeliveries, per second; null while unknown.")
         Double redeliveryRate,
+
         Health health) {
 
     public SeriesKey key() {

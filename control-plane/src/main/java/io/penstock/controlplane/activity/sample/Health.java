@@ -1,6 +1,9 @@
 package io.penstock.controlplane.activity.sample;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
+import jakarta.annotation.Nullable;
 import java.util.Locale;
 
 /**
@@ -9,7 +12,18 @@ import java.util.Locale;
  * @param reason a code for programs; null when it is steady
  * @param message a few words for people
  */
-public record Health(State state, String reason, String message) {
+@Schema(description = "The verdict that every list and page shows.")
+public record Health(
+        @Doc("`fault`: it does not do its work. `watch`: it needs a look. `held`: paused or sealed.")
+        State state,
+
+        @Nullable
+        @Doc("Null when steady. Consumers: a `stall_reason`, `behind` or `redelivering`. Streams: "
+                + "`no_quorum`, `no_spare_replica`, `full`, `nearly_full`, `origin_stalled`, `conflict`, "
+                + "`consumers`, `superseded` or `sealed`. New ones may be added.")
+        String reason,
+
+        String message) {
     static final Health STEADY = new Health(State.STEADY, null, "Works");
 
     /** Worst first. */

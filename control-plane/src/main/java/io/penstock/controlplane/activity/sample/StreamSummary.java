@@ -1,6 +1,9 @@
 package io.penstock.controlplane.activity.sample;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
+import jakarta.annotation.Nullable;
 import java.time.Instant;
 import java.util.List;
 
@@ -11,30 +14,49 @@ import java.util.List;
  * @param lagMessages of the consumer that is furthest behind
  * @param problems what is wrong with the stream itself
  */
+@Schema
 public record StreamSummary(
         String name,
+
+        @Doc(values = {"stream", "kv_bucket", "object_bucket"})
         String kind,
-        List<String> subjects,
+
+        @Doc("The first 16.") List<String> subjects,
         int subjectCount,
-        String mirrorOf,
+        @Nullable String mirrorOf,
         int sourceCount,
-        String retention,
-        String maxAge,
+        @Doc(values = {"limits", "interest", "workqueue"}) String retention,
+        @Doc(format = "duration-go") String maxAge,
         long maxBytes,
         long maxMsgs,
         int numReplicas,
-        JsonNode cluster,
+        @Nullable @Doc(schema = "ClusterInfo") JsonNode cluster,
+
+        @Nullable @Doc(value = "Null without a leader, as are the other figures.", format = "uint64")
         String messages,
-        Long bytes,
-        Instant lastTime,
-        Long consumerCount,
+
+        @Nullable Long bytes,
+        @Nullable Instant lastTime,
+        @Nullable Long consumerCount,
         long pausedConsumers,
+
+        @Nullable @Doc(value = "The highest among its consumers.", format = "uint64")
         String lagMessages,
-        Double lagSeconds,
+
+        @Nullable @Doc("The highest among its consumers.") Double lagSeconds,
+
+        @Nullable @Doc("Messages stored, per second; null while unknown.")
         Double inRate,
+
+        @Nullable @Doc("Deliveries, per second; null while unknown.")
         Double outRate,
+
+        @Nullable @Doc("Redeliveries, per second; null while unknown.")
         Double redeliveryRate,
+
         Health health,
+
+        @Doc("What is wrong with the stream itself, worst first.")
         List<Health> problems) {
     public static final int MOST_SUBJECTS = 16;
 }

@@ -1,7 +1,10 @@
 package io.penstock.controlplane.clients.broker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.web.Names;
+import jakarta.annotation.Nullable;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 import java.util.Optional;
@@ -21,13 +24,22 @@ public class BrokerUsage {
     }
 
     /** Numbers of one account; `connections` is null where the broker does not tell. */
+    @Schema
     public record AccountUsage(
+            @Doc("What counts against the limit of streams: each bucket is kept in a stream of its own.")
             long streams,
+
+            @Doc(value = "How many of `streams` are key-value buckets.", optional = true)
             long kvBuckets,
+
+            @Doc(value = "How many of `streams` are object buckets.", optional = true)
             long objectBuckets,
+
             long consumers,
-            long storageBytes,
-            long memoryBytes,
+            @Doc("Bytes.") long storageBytes,
+            @Doc("Bytes.") long memoryBytes,
+
+            @Nullable @Doc("Null where the broker does not tell.")
             Long connections) {}
 
     /** Empty when the broker, or one of the account's regions, cannot be asked. */

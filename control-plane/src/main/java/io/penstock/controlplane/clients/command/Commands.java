@@ -2,13 +2,13 @@ package io.penstock.controlplane.clients.command;
 
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
-import io.penstock.support.web.Etags;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Shown;
+import io.penstock.support.web.Etags;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.ws.rs.core.Response;
 import java.util.function.Function;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Calls that change one object in the database: each is the change, or with `dryRun` what it would do. */
 @ApplicationScoped
@@ -30,7 +30,7 @@ public class Commands {
      *
      * @param path what stands before its id in its address
      */
-    public <T extends Shown> Response create(
+    public <T extends Shown> RestResponse<T> create(
             String parent, boolean dryRun, byte[] body, String path, Function<Scope, Outcome<T>> work) {
         if (dryRun) {
             return planned(parent, work);
@@ -45,28 +45,29 @@ public class Commands {
     }
 
     /** Changes the object `id` and shows it. */
-    public <T extends Shown> Response update(String id, boolean dryRun, Function<Scope, Outcome<T>> work) {
+    public <T extends Shown> RestResponse<T> update(String id, boolean dryRun, Function<Scope, Outcome<T>> work) {
         return dryRun
                 ? planned(id, work)
-                : Etags.answer(tenancy.onResource(request.principal(), id, work).after());
+                : Etags.ok(tenancy.onResource(request.principal(), id, work).after());
     }
 
     /** Removes the object `id`; then `afterwards` runs. */
-    public Response delete(String id, boolean dryRun, Function<Scope, ? extends Outcome<?>> work, Runnable afterwards) {
+    public RestResponse<Object> delete(
+            String id, boolean dryRun, Function<Scope, ? extends Outcome<?>> work, Runnable afterwards) {
         if (dryRun) {
             return planned(id, work);
         }
         tenancy.onResource(request.principal(), id, work);
         afterwards.run();
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     /** As {@link #delete}, and that is all. */
-    public Response delete(String id, boolean dryRun, Function<Scope, ? extends Outcome<?>> work) {
+    public RestResponse<Object> delete(String id, boolean dryRun, Function<Scope, ? extends Outcome<?>> work) {
         return delete(id, dryRun, work, () -> {});
     }
 
-    private Response planned(String id, Function<Scope, ? extends Outcome<?>> work) {
-        return Response.ok(dryRuns.of(id, work)).build();
+    private <T> RestResponse<T> planned(String id, Function<Scope, ? extends Outcome<?>> work) {
+        return DryRuns.answer(dryRuns.of(id, work));
     }
 }

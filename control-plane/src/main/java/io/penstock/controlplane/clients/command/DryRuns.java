@@ -7,15 +7,16 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
 import io.penstock.controlplane.clients.broker.Views;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.RequestInfo;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /**
  * Dry runs of changes in the database: the change itself runs, with every check and constraint, and its transaction is undone. So a dry
@@ -95,5 +96,11 @@ public class DryRuns {
         ObjectNode node = json.valueToTree(view);
         node.remove(NOISE);
         return node;
+    }
+
+    /** Answers a dry run. Its body stands in for the operation's declared result, and is written by its own class. */
+    @SuppressWarnings("unchecked")
+    public static <T> RestResponse<T> answer(Object plan) {
+        return (RestResponse<T>) RestResponse.ok(plan);
     }
 }

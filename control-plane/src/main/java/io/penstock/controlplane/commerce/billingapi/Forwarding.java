@@ -4,21 +4,22 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.POJONode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import io.penstock.controlplane.clients.accountservice.AccountService.Reason;
 import io.penstock.controlplane.clients.billing.Billing;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.support.web.Etags;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.tenants.plan.DirectoryFeed;
 import io.penstock.controlplane.tenants.plan.EntitlementFeed;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
 import jakarta.inject.Singleton;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -29,6 +30,8 @@ import java.util.HexFormat;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import org.jboss.resteasy.reactive.RestResponse;
+import org.jboss.resteasy.reactive.RestResponse.ResponseBuilder;
 
 /** Forwards the present request to billing and translates the answer. Its callers check permissions first. */
 @Singleton
@@ -71,7 +74,7 @@ public class Forwarding {
         directory.flush(org);
     }
 
-    public Response read(String path, Map<String, String> query) {
+    public RestResponse<JsonNode> read(String path, Map<String, String> query) {
         return shown(get(path, query));
     }
 
@@ -106,7 +109,7 @@ public class Forwarding {
     }
 
     /** Makes a change of the organisation. {@code begin} is not called for the replay of an idempotent call. */
-    public Response change(String org, Change change, Supplier<Change.Recorder> begin) {
+    public RestResponse<JsonNode> change(String org, Change change, Supplier<Change.Recorder> begin) {
         byte[] body = change.form() == null ? null : written(change.form());
         Billing.Call call = Billing.Call.of(reason(change.action()), change.method(), change.path())
                 .withBody(body)
@@ -122,7 +125,7 @@ public class Forwarding {
             String location = answer.status() == 201 && etag != null
                     ? "/v1" + change.path() + BillingPaths.of(made.path("id").asText())
                     : null;
-            return new Idempotency.Answer(answer.status(), made, made, etag, location);
+            return new Idempotency.Answer<>(answer.status(), made, made, etag, location);
         });
     }
 
@@ -187,11 +190,12 @@ public class Forwarding {
         return new Reason(request.principal().userId(), action, request.requestId());
     }
 
-    private static Response shown(Billing.Answer answer) {
+    /** Passes billing's JSON on unchanged. */
+    private static RestResponse<JsonNode> shown(Billing.Answer answer) {
         return answer.status() == 204
-                ? Response.noContent().build()
-                : Response.status(answer.status())
-                        .entity(answer.body())
+                ? RestResponse.noContent()
+                : ResponseBuilder.<JsonNode>create(answer.status())
+                        .entity(new POJONode(new RawValue(new String(answer.body(), StandardCharsets.UTF_8))))
                         .type(MediaType.APPLICATION_JSON)
                         .header(HttpHeaders.ETAG, answer.header(HttpHeaders.ETAG))
                         .build();

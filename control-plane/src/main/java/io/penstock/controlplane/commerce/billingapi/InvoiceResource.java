@@ -2,8 +2,11 @@ package io.penstock.controlplane.commerce.billingapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.billing.Billing;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -21,9 +24,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** The invoices of an organisation. */
 @Path("/v1/orgs/{org}/invoices")
+@Tag("billing")
 @Produces("application/json")
 @RunOnVirtualThread
 public class InvoiceResource {
@@ -31,15 +36,15 @@ public class InvoiceResource {
             Pattern.compile("filename=\"([A-Za-z0-9][A-Za-z0-9_-]{0,79})\\.(?:pdf|csv)\"");
 
     private final TenantBilling billing;
-    private final Bodies bodies;
 
-    InvoiceResource(TenantBilling billing, Bodies bodies) {
+    InvoiceResource(TenantBilling billing) {
         this.billing = billing;
-        this.bodies = bodies;
     }
 
     @GET
     @Requires(Permission.BILLING_READ)
+    @Endpoint(id = "listInvoices", summary = "List invoices, newest first")
+    @Returns(schema = "InvoiceSummaryPage")
     public Paging.Page<JsonNode> list(@PathParam("org") String org, @Context UriInfo uri) {
         return billing.list(org, uri, "invoices");
     }
@@ -47,7 +52,9 @@ public class InvoiceResource {
     @GET
     @Path("/{invoice}")
     @Requires(Permission.BILLING_READ)
-    public Response get(@PathParam("org") String org, @PathParam("invoice") String invoice) {
+    @Endpoint(id = "getInvoice", summary = "Read an invoice")
+    @Returns(schema = "Invoice")
+    public RestResponse<JsonNode> get(@PathParam("org") String org, @PathParam("invoice") String invoice) {
         return billing.read(org, Map.of(), "invoices", invoice);
     }
 
@@ -55,6 +62,8 @@ public class InvoiceResource {
     @Path("/{invoice}/pdf")
     @Produces(MediaType.WILDCARD)
     @Requires(Permission.BILLING_READ)
+    @Endpoint(id = "getInvoicePdf", summary = "Download an invoice as PDF")
+    @Returns(media = "application/pdf", headers = "Content-Disposition")
     public Response pdf(@PathParam("org") String org, @PathParam("invoice") String invoice) {
         return attachment(org, invoice, "pdf", "application/pdf");
     }
@@ -63,6 +72,8 @@ public class InvoiceResource {
     @Path("/{invoice}/csv")
     @Produces(MediaType.WILDCARD)
     @Requires(Permission.BILLING_READ)
+    @Endpoint(id = "getInvoiceCsv", summary = "Download an invoice as CSV")
+    @Returns(media = "text/csv", headers = "Content-Disposition")
     public Response csv(@PathParam("org") String org, @PathParam("invoice") String invoice) {
         return attachment(org, invoice, "csv", "text/csv;charset=UTF-8");
     }
@@ -81,6 +92,8 @@ public class InvoiceResource {
     @GET
     @Path("/{invoice}/lines/{line}/hours")
     @Requires(Permission.BILLING_READ)
+    @Endpoint(id = "listBilledHours", summary = "List the hours behind a line")
+    @Returns(schema = "BilledHourPage")
     public Paging.Page<JsonNode> hours(
             @PathParam("org") String org,
             @PathParam("invoice") String invoice,
@@ -92,8 +105,11 @@ public class InvoiceResource {
     @POST
     @Path("/{invoice}/actions/pay")
     @Requires(Permission.BILLING_WRITE)
-    public Response pay(@PathParam("org") String org, @PathParam("invoice") String invoice, byte[] body) {
-        bodies.nothing(body);
+    @Endpoint(id = "payInvoice", summary = "Pay an invoice with the card on file", parameters = "IdemKey")
+    @Returns(schema = "PaymentResult")
+    public RestResponse<JsonNode> pay(
+            @PathParam("org") String org, @PathParam("invoice") String invoice, Body<Void> body) {
+        body.requireEmpty();
         String path = TenantBilling.path(org, "invoices", invoice, "actions", "pay");
         return billing.change(org, new Change("POST", path, "invoice.payment_requested"));
     }

@@ -1,9 +1,17 @@
 package io.penstock.controlplane.commerce.billingapi;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Param;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
-import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.provisioning.accountapi.PlanFitting;
@@ -17,14 +25,15 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** The plan of an organisation. */
 @Path("/v1/orgs/{org}/subscription")
+@Tag("billing")
 @Produces("application/json")
 @RunOnVirtualThread
 public class SubscriptionResource {
@@ -34,7 +43,6 @@ public class SubscriptionResource {
     private final PlanFitting fitting;
     private final Tenancy tenancy;
     private final RequestInfo request;
-    private final Bodies bodies;
 
     SubscriptionResource(
             TenantBilling billing,
@@ -42,31 +50,46 @@ public class SubscriptionResource {
             UseReports reports,
             PlanFitting fitting,
             Tenancy tenancy,
-            RequestInfo request,
-            Bodies bodies) {
+            RequestInfo request) {
         this.billing = billing;
         this.forwarding = forwarding;
         this.reports = reports;
         this.fitting = fitting;
         this.tenancy = tenancy;
         this.request = request;
-        this.bodies = bodies;
     }
 
     /** The plan that is asked for. */
-    public record SubscriptionPut(@NotBlank @Size(max = 64) String plan) {}
+    @Schema(input = true)
+    public record SubscriptionPut(
+            @Doc(value = "Key of a plan.", examples = "developer") @NotBlank @Size(max = 64)
+            String plan) {}
 
     @GET
     @Requires(Permission.BILLING_READ)
-    public Response get(@PathParam("org") String org) {
+    @Endpoint(id = "getSubscription", summary = "Read the subscription")
+    @Returns(schema = "Subscription")
+    public RestResponse<JsonNode> get(@PathParam("org") String org) {
         return billing.read(org, Map.of(), "subscription");
     }
 
     @PUT
     @Consumes("application/json")
     @Requires(Permission.BILLING_WRITE)
-    public Response put(@PathParam("org") String org, byte[] body) {
-        SubscriptionPut form = bodies.read(body, SubscriptionPut.class);
+    @Endpoint(
+            id = "putSubscription",
+            summary = "Change the plan",
+            description = "An upgrade holds at once; by card only after the charge (402 `payment_failed`). A "
+                    + "downgrade is scheduled for the end of the period, and naming the present plan withdraws "
+                    + "it. To cancel, choose the default plan. A paid plan needs a complete billing profile "
+                    + "(422). If the bank asks for authentication, the 402 has `params.authentication_url`: "
+                    + "open it, then repeat the call within 10 minutes. An organisation that has never paid "
+                    + "gets 402 `payment_required` while an owner's first invoice elsewhere is unpaid or the "
+                    + "operator wants payment first, and 409 if the operator wants to approve it.",
+            parameters = "IfMatch")
+    @Returns(schema = "Subscription")
+    public RestResponse<JsonNode> put(@PathParam("org") String org, Body<SubscriptionPut> body) {
+        SubscriptionPut form = body.read();
         String path = TenantBilling.path(org, "subscription");
         prepare(org, Permission.BILLING_WRITE, form.plan())
                 .filter(UseReports.Outlook::lowers)
@@ -77,7 +100,18 @@ public class SubscriptionResource {
     @GET
     @Path("/preview")
     @Requires(Permission.BILLING_READ)
-    public Response preview(@PathParam("org") String org, @Context UriInfo uri) {
+    @Endpoint(id = "previewSubscription", summary = "Preview a change of plan")
+    @Param(
+            name = "plan",
+            doc =
+                    @Doc(
+                            value = "Key of a plan.",
+                            minLength = 1,
+                            maxLength = 64,
+                            examples = "developer",
+                            required = true))
+    @Returns(schema = "SubscriptionPreview")
+    public RestResponse<JsonNode> preview(@PathParam("org") String org, @Context UriInfo uri) {
         Map<String, String> query = new Query(uri).id("plan").required("plan").values();
         Optional<UseReports.Outlook> outlook = prepare(org, Permission.BILLING_READ, query.get("plan"));
         ObjectNode preview =
@@ -87,7 +121,7 @@ public class SubscriptionResource {
                 .map(known -> tenancy.onOrganization(
                         request.principal(), org, scope -> fitting.preview(scope, known.target(), known.measured())))
                 .orElse(List.of());
-        return Response.ok(preview.putPOJO("account_limits", changes)).build();
+        return DryRuns.answer(preview.putPOJO("account_limits", changes));
     }
 
     private Optional<UseReports.Outlook> prepare(String org, Permission needed, String plan) {

@@ -3,18 +3,18 @@ package io.penstock.controlplane.commerce.billingapi;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.billing.Billing;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
+import io.penstock.support.problem.ProblemException;
 import jakarta.inject.Singleton;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Forwards a member's calls: checks the permission in the organisation, keeps paths below it, and audits changes. */
 @Singleton
@@ -36,12 +36,12 @@ class TenantBilling {
         return BillingPaths.of("orgs", org) + BillingPaths.of(below);
     }
 
-    Response read(String org, Map<String, String> query, String... below) {
+    RestResponse<JsonNode> read(String org, Map<String, String> query, String... below) {
         return forwarding.read(readable(org, below), query);
     }
 
     /** As {@link #read}, for what every member may know. */
-    Response readAsMember(String org, Map<String, String> query, String... below) {
+    RestResponse<JsonNode> readAsMember(String org, Map<String, String> query, String... below) {
         String path = path(org, below);
         tenancy.onOrganization(request.principal(), org, scope -> scope.requireSomewhere(Permission.ORGANIZATION_READ));
         forwarding.prepare(org);
@@ -63,7 +63,7 @@ class TenantBilling {
         return path;
     }
 
-    Response change(String org, Change change) {
+    RestResponse<JsonNode> change(String org, Change change) {
         Scope scope =
                 tenancy.onOrganization(request.principal(), org, found -> found.require(Permission.BILLING_WRITE));
         return forwarding.change(org, change, () -> new AuditRecorder(scope, change));

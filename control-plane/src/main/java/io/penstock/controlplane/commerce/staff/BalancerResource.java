@@ -4,12 +4,17 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.accountservice.AccountService.ClusterCommand;
 import io.penstock.controlplane.clients.accountservice.AccountService.Reason;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
-import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Staff;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.NotBlank;
 import jakarta.validation.constraints.Size;
@@ -20,13 +25,14 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.HttpHeaders;
-import jakarta.ws.rs.core.Response;
 import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.function.Function;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** The balancer of each region's cluster. Only account-service can reach it, through the system account. */
 @Path("/v1/staff/clusters")
+@Tag("staff")
 @Produces("application/json")
 @RunOnVirtualThread
 public class BalancerResource {
@@ -34,32 +40,28 @@ public class BalancerResource {
 
     private final AccountService accountService;
     private final StaffAudit audit;
-    private final Bodies bodies;
     private final Idempotency idempotency;
     private final RequestInfo request;
 
-    BalancerResource(
-            AccountService accountService,
-            StaffAudit audit,
-            Bodies bodies,
-            Idempotency idempotency,
-            RequestInfo request) {
+    BalancerResource(AccountService accountService, StaffAudit audit, Idempotency idempotency, RequestInfo request) {
         this.accountService = accountService;
         this.audit = audit;
-        this.bodies = bodies;
         this.idempotency = idempotency;
         this.request = request;
     }
 
     /** A node, and why its drain starts or ends. */
+    @Schema(input = true)
     public record DrainRequest(
             @NotBlank @Size(max = MAX_NODE_CHARACTERS) String node,
 
-            @NotBlank @Size(max = TenantResource.MAX_NOTE_CHARACTERS)
+            @Doc("For the staff audit log.") @NotBlank @Size(max = TenantResource.MAX_NOTE_CHARACTERS)
             String note) {}
 
     @GET
     @Staff
+    @Endpoint(id = "getStaffClusters", summary = "Read the balancer's plan in each region")
+    @Returns(schema = "StaffClusters")
     public JsonNode clusters() {
         return call("clusters.read", accountService::clusters);
     }
@@ -68,45 +70,56 @@ public class BalancerResource {
     @Staff
     @Path("/{region}/actions/pause")
     @Consumes("application/json")
-    public Response pauseBalancer(@PathParam("region") String region, byte[] body) {
-        TenantResource.StaffNote form = bodies.read(body, TenantResource.StaffNote.class);
-        return change(new ClusterCommand(region, "pause", ""), "balancer.paused", form, body);
+    @Endpoint(id = "pauseBalancer", summary = "Pause the balancer", parameters = "IdemKey")
+    @Returns(schema = "StaffCluster")
+    public RestResponse<JsonNode> pauseBalancer(
+            @PathParam("region") String region, Body<TenantResource.StaffNote> body) {
+        TenantResource.StaffNote form = body.read();
+        return change(new ClusterCommand(region, "pause", ""), "balancer.paused", form, body.bytes());
     }
 
     @POST
     @Staff
     @Path("/{region}/actions/resume")
     @Consumes("application/json")
-    public Response resumeBalancer(@PathParam("region") String region, byte[] body) {
-        TenantResource.StaffNote form = bodies.read(body, TenantResource.StaffNote.class);
-        return change(new ClusterCommand(region, "resume", ""), "balancer.resumed", form, body);
+    @Endpoint(id = "resumeBalancer", summary = "Resume the balancer", parameters = "IdemKey")
+    @Returns(schema = "StaffCluster")
+    public RestResponse<JsonNode> resumeBalancer(
+            @PathParam("region") String region, Body<TenantResource.StaffNote> body) {
+        TenantResource.StaffNote form = body.read();
+        return change(new ClusterCommand(region, "resume", ""), "balancer.resumed", form, body.bytes());
     }
 
     @POST
     @Staff
     @Path("/{region}/actions/drain")
     @Consumes("application/json")
-    public Response drainNode(@PathParam("region") String region, byte[] body) {
-        DrainRequest form = bodies.read(body, DrainRequest.class);
-        return change(new ClusterCommand(region, "drain", form.node()), "node.drain_started", form, body);
+    @Endpoint(id = "drainNode", summary = "Move all replicas and streams off a node", parameters = "IdemKey")
+    @Returns(schema = "StaffCluster")
+    public RestResponse<JsonNode> drainNode(@PathParam("region") String region, Body<DrainRequest> body) {
+        DrainRequest form = body.read();
+        return change(new ClusterCommand(region, "drain", form.node()), "node.drain_started", form, body.bytes());
     }
 
     @POST
     @Staff
     @Path("/{region}/actions/cancel-drain")
     @Consumes("application/json")
-    public Response cancelDrain(@PathParam("region") String region, byte[] body) {
-        DrainRequest form = bodies.read(body, DrainRequest.class);
-        return change(new ClusterCommand(region, "cancel_drain", form.node()), "node.drain_cancelled", form, body);
+    @Endpoint(id = "cancelDrain", summary = "Let a draining node take data again", parameters = "IdemKey")
+    @Returns(schema = "StaffCluster")
+    public RestResponse<JsonNode> cancelDrain(@PathParam("region") String region, Body<DrainRequest> body) {
+        DrainRequest form = body.read();
+        return change(
+                new ClusterCommand(region, "cancel_drain", form.node()), "node.drain_cancelled", form, body.bytes());
     }
 
-    private Response change(ClusterCommand command, String action, Object form, byte[] body) {
+    private RestResponse<JsonNode> change(ClusterCommand command, String action, Object form, byte[] body) {
         return idempotency.once(body, () -> {
             String event = audit.begin("", action, form, Map.of("region", command.region()));
             try {
                 JsonNode cluster = call(action, why -> accountService.changeCluster(why, command));
                 audit.end(event, true);
-                return new Idempotency.Answer(200, cluster, cluster, null, null);
+                return new Idempotency.Answer<>(200, cluster, cluster, null, null);
             } catch (ProblemException problem) {
                 if (problem.code().status() < 500) {
                     audit.end(event, false);

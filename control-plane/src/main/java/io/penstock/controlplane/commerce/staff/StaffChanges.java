@@ -5,11 +5,11 @@ import io.penstock.controlplane.commerce.billingapi.BillingPaths;
 import io.penstock.controlplane.commerce.billingapi.Change;
 import io.penstock.controlplane.commerce.billingapi.Forwarding;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.tenants.org.OrganizationRepository;
+import io.penstock.support.problem.ProblemException;
 import jakarta.inject.Singleton;
-import jakarta.ws.rs.core.Response;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Forwards a staff member's change of a tenant, and records it in the staff log and in the tenant's own. */
 @Singleton
@@ -43,7 +43,7 @@ class StaffChanges {
     }
 
     /** The tenant's audit log gets {@code change.details()} and nothing else of the form. */
-    Response apply(String org, Change change) {
+    RestResponse<JsonNode> apply(String org, Change change) {
         return forwarding.change(
                 org,
                 change,

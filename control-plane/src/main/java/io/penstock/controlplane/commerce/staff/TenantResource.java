@@ -8,12 +8,19 @@ import io.penstock.controlplane.commerce.billingapi.Forwarding;
 import io.penstock.controlplane.commerce.billingapi.Query;
 import io.penstock.controlplane.commerce.billingapi.Times;
 import io.penstock.controlplane.commerce.billingapi.WholeNumber;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
-import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Param;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Staff;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.Min;
 import jakarta.validation.constraints.NotBlank;
 import jakarta.validation.constraints.NotNull;
@@ -28,15 +35,16 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** What staff may know of tenants and do to them. Nothing here reaches a tenant's streams. */
 @Path("/v1/staff/tenants")
+@Tag("staff")
 @Produces("application/json")
 @RunOnVirtualThread
 public class TenantResource {
@@ -46,71 +54,101 @@ public class TenantResource {
 
     private final Forwarding forwarding;
     private final StaffChanges changes;
-    private final Bodies bodies;
 
-    TenantResource(Forwarding forwarding, StaffChanges changes, Bodies bodies) {
+    TenantResource(Forwarding forwarding, StaffChanges changes) {
         this.forwarding = forwarding;
         this.changes = changes;
-        this.bodies = bodies;
     }
 
     /** Why a tenant is suspended. */
+    @Schema(input = true)
     public record SuspendRequest(
-            @NotNull @Pattern(regexp = "abuse|legal|other", message = "must be abuse, legal or other")
+            @Doc(
+                    value = "The tenant and its clients are told this.",
+                    values = {"abuse", "legal", "other"})
+            @NotNull
+            @Pattern(regexp = "abuse|legal|other", message = "must be abuse, legal or other")
             String reason,
 
-            @NotBlank @Size(max = MAX_NOTE_CHARACTERS) String note) {}
+            @Doc("For the staff audit log. The tenant does not see it.") @NotBlank @Size(max = MAX_NOTE_CHARACTERS)
+            String note) {}
 
     /** Why something is done. */
+    @Schema(input = true)
     public record StaffNote(
-            @NotBlank @Size(max = MAX_NOTE_CHARACTERS) String note) {}
+            @Doc("For the staff audit log. The tenant does not see it.") @NotBlank @Size(max = MAX_NOTE_CHARACTERS)
+            String note) {}
 
     /** The plan to assign. */
+    @Schema(input = true)
     public record TenantPlanPut(
-            @NotBlank @Size(max = 64) String plan,
-            @NotBlank @Size(max = MAX_NOTE_CHARACTERS) String note) {}
+            @Doc(value = "Key of a plan.", examples = "developer") @NotBlank @Size(max = 64)
+            String plan,
+
+            @Doc("For the staff audit log. The tenant does not see it.") @NotBlank @Size(max = MAX_NOTE_CHARACTERS)
+            String note) {}
 
     /** A limit that differs from the plan's. */
+    @Schema(input = true)
     public record LimitOverridePut(
-            @NotNull @Min(-1) @JsonDeserialize(using = WholeNumber.class)
+            @Doc("-1 is unlimited.") @NotNull @Min(-1) @JsonDeserialize(using = WholeNumber.class)
             Long value,
 
-            String expiresAt,
-            @NotBlank @Size(max = MAX_NOTE_CHARACTERS) String note) {
+            @Nullable @Doc(format = "date-time") String expiresAt,
+
+            @Doc("For the staff audit log. The tenant does not see it.") @NotBlank @Size(max = MAX_NOTE_CHARACTERS)
+            String note) {
         LimitOverridePut inUtc() {
             return new LimitOverridePut(value, expiry(expiresAt), note);
         }
     }
 
     /** A credit to grant. */
+    @Schema(input = true)
     public record CreditCreate(
-            @NotNull @Min(1) @JsonDeserialize(using = WholeNumber.class)
+            @Doc("In the minor unit of the currency.") @NotNull @Min(1) @JsonDeserialize(using = WholeNumber.class)
             Long amount,
 
-            @NotBlank @Size(max = MAX_NOTE_CHARACTERS) String reason,
-            String expiresAt,
-            @JsonInclude(JsonInclude.Include.NON_NULL) Boolean prepaid) {
+            @Doc("The tenant sees it.") @NotBlank @Size(max = MAX_NOTE_CHARACTERS)
+            String reason,
+
+            @Nullable @Doc(format = "date-time") String expiresAt,
+
+            @Doc("The tenant has transferred this amount. It is booked as cash and cannot expire.")
+            @JsonInclude(JsonInclude.Include.NON_NULL)
+            Boolean prepaid) {
         CreditCreate inUtc() {
             return new CreditCreate(amount, reason, expiry(expiresAt), prepaid);
         }
     }
 
     /** A bank transfer that has arrived. */
+    @Schema(input = true)
     public record MarkPaidRequest(
-            @Min(1) @JsonDeserialize(using = WholeNumber.class)
+            @Nullable
+            @Doc("Null for all that is due. In the minor unit of the currency.")
+            @Min(1)
+            @JsonDeserialize(using = WholeNumber.class)
             Long amount,
 
-            @NotBlank @Size(max = 200) String reference) {}
+            @Doc("Of the bank transfer.") @NotBlank @Size(max = 200)
+            String reference) {}
 
     /** How much to pay back. */
+    @Schema(input = true)
     public record RefundRequest(
-            @NotNull @Min(1) @JsonDeserialize(using = WholeNumber.class)
+            @Doc("In the minor unit of the currency.") @NotNull @Min(1) @JsonDeserialize(using = WholeNumber.class)
             Long amount,
 
-            @NotBlank @Size(max = MAX_NOTE_CHARACTERS) String note) {}
+            @Doc("For the staff audit log. The tenant does not see it.") @NotBlank @Size(max = MAX_NOTE_CHARACTERS)
+            String note) {}
 
     @GET
     @Staff
+    @Endpoint(id = "listTenants", summary = "List tenants")
+    @Param(name = "query", doc = @Doc(value = "Part of a name, an id or an owner's address.", maxLength = 200))
+    @Param(name = "state", doc = @Doc(schema = "StandingState"))
+    @Returns(schema = "TenantPage")
     public Paging.Page<JsonNode> list(@Context UriInfo uri) {
         return forwarding.list("/staff/tenants", new Query(uri).text("query").oneOf("state", STATES), uri);
     }
@@ -118,7 +156,9 @@ public class TenantResource {
     @GET
     @Staff
     @Path("/{org}")
-    public Response get(@PathParam("org") String org) {
+    @Endpoint(id = "getTenant", summary = "Read a tenant")
+    @Returns(schema = "TenantDetail")
+    public RestResponse<JsonNode> get(@PathParam("org") String org) {
         String path = changes.path(org);
         forwarding.prepare(org);
         return forwarding.read(path, Map.of());
@@ -128,8 +168,14 @@ public class TenantResource {
     @Staff
     @Path("/{org}/actions/suspend")
     @Consumes("application/json")
-    public Response suspend(@PathParam("org") String org, byte[] body) {
-        SuspendRequest form = bodies.read(body, SuspendRequest.class);
+    @Endpoint(
+            id = "suspendTenant",
+            summary = "Suspend a tenant",
+            description = "Its clients are closed and refused. No data is removed.",
+            parameters = "IdemKey")
+    @Returns(schema = "Tenant")
+    public RestResponse<JsonNode> suspend(@PathParam("org") String org, Body<SuspendRequest> body) {
+        SuspendRequest form = body.read();
         String path = changes.path(org, "actions", "suspend");
         return changes.apply(org, new Change("POST", path, "tenant.suspended", form, Map.of("reason", form.reason())));
     }
@@ -138,8 +184,10 @@ public class TenantResource {
     @Staff
     @Path("/{org}/actions/restore")
     @Consumes("application/json")
-    public Response restore(@PathParam("org") String org, byte[] body) {
-        StaffNote form = bodies.read(body, StaffNote.class);
+    @Endpoint(id = "restoreTenant", summary = "End a suspension by staff", parameters = "IdemKey")
+    @Returns(schema = "Tenant")
+    public RestResponse<JsonNode> restore(@PathParam("org") String org, Body<StaffNote> body) {
+        StaffNote form = body.read();
         String path = changes.path(org, "actions", "restore");
         return changes.apply(org, new Change("POST", path, "tenant.restored", form, Map.of()));
     }
@@ -148,8 +196,10 @@ public class TenantResource {
     @Staff
     @Path("/{org}/actions/verify-tax-id")
     @Consumes("application/json")
-    public Response verifyTaxId(@PathParam("org") String org, byte[] body) {
-        StaffNote form = bodies.read(body, StaffNote.class);
+    @Endpoint(id = "verifyTaxId", summary = "Mark a tenant's tax id as valid", parameters = "IdemKey")
+    @Returns(schema = "Tenant")
+    public RestResponse<JsonNode> verifyTaxId(@PathParam("org") String org, Body<StaffNote> body) {
+        StaffNote form = body.read();
         String path = changes.path(org, "actions", "verify-tax-id");
         return changes.apply(org, new Change("POST", path, "tax_id.verified", form, Map.of()));
     }
@@ -158,8 +208,10 @@ public class TenantResource {
     @Staff
     @Path("/{org}/plan")
     @Consumes("application/json")
-    public Response putPlan(@PathParam("org") String org, byte[] body) {
-        TenantPlanPut form = bodies.read(body, TenantPlanPut.class);
+    @Endpoint(id = "putTenantPlan", summary = "Assign any plan, at once")
+    @Returns(schema = "Tenant")
+    public RestResponse<JsonNode> putPlan(@PathParam("org") String org, Body<TenantPlanPut> body) {
+        TenantPlanPut form = body.read();
         String path = changes.path(org, "plan");
         return changes.apply(org, new Change("PUT", path, "plan.assigned", form, Map.of("plan", form.plan())));
     }
@@ -168,8 +220,11 @@ public class TenantResource {
     @Staff
     @Path("/{org}/overrides/{limit}")
     @Consumes("application/json")
-    public Response putOverride(@PathParam("org") String org, @PathParam("limit") String limit, byte[] body) {
-        LimitOverridePut form = bodies.read(body, LimitOverridePut.class).inUtc();
+    @Endpoint(id = "putLimitOverride", summary = "Override a limit")
+    @Returns(schema = "LimitOverride")
+    public RestResponse<JsonNode> putOverride(
+            @PathParam("org") String org, @PathParam("limit") String limit, Body<LimitOverridePut> body) {
+        LimitOverridePut form = body.read().inUtc();
         Map<String, Object> details = new HashMap<>(Map.of("limit", limit, "value", form.value()));
         details.put("expires_at", form.expiresAt());
         String path = changes.path(org, "overrides", limit);
@@ -179,7 +234,8 @@ public class TenantResource {
     @DELETE
     @Staff
     @Path("/{org}/overrides/{limit}")
-    public Response deleteOverride(@PathParam("org") String org, @PathParam("limit") String limit) {
+    @Endpoint(id = "deleteLimitOverride", summary = "Return to the plan's limit")
+    public RestResponse<JsonNode> deleteOverride(@PathParam("org") String org, @PathParam("limit") String limit) {
         String path = changes.path(org, "overrides", limit);
         return changes.apply(org, new Change("DELETE", path, "limit_override.removed", null, Map.of("limit", limit)));
     }
@@ -188,8 +244,14 @@ public class TenantResource {
     @Staff
     @Path("/{org}/credits")
     @Consumes("application/json")
-    public Response createCredit(@PathParam("org") String org, byte[] body) {
-        CreditCreate form = bodies.read(body, CreditCreate.class).inUtc();
+    @Endpoint(
+            id = "createCredit",
+            summary = "Grant a credit",
+            description = "Above the catalogue's threshold it waits for a second staff member.",
+            parameters = "IdemKey")
+    @Returns(status = 201, schema = "Credit")
+    public RestResponse<JsonNode> createCredit(@PathParam("org") String org, Body<CreditCreate> body) {
+        CreditCreate form = body.read().inUtc();
         Map<String, Object> details = new HashMap<>(Map.of("amount", form.amount(), "reason", form.reason()));
         if (Boolean.TRUE.equals(form.prepaid())) {
             details.put("prepaid", true);
@@ -200,8 +262,11 @@ public class TenantResource {
     @POST
     @Staff
     @Path("/{org}/credits/{credit}/actions/approve")
-    public Response approveCredit(@PathParam("org") String org, @PathParam("credit") String credit, byte[] body) {
-        bodies.nothing(body);
+    @Endpoint(id = "approveCredit", summary = "Approve another staff member's credit", parameters = "IdemKey")
+    @Returns(schema = "Credit")
+    public RestResponse<JsonNode> approveCredit(
+            @PathParam("org") String org, @PathParam("credit") String credit, Body<Void> body) {
+        body.requireEmpty();
         String path = changes.path(org, "credits", credit, "actions", "approve");
         return changes.apply(org, new Change("POST", path, "credit.approved", null, Map.of("credit_id", credit)));
     }
@@ -210,8 +275,11 @@ public class TenantResource {
     @Staff
     @Path("/{org}/invoices/{invoice}/actions/mark-paid")
     @Consumes("application/json")
-    public Response markPaid(@PathParam("org") String org, @PathParam("invoice") String invoice, byte[] body) {
-        MarkPaidRequest form = bodies.read(body, MarkPaidRequest.class);
+    @Endpoint(id = "markInvoicePaid", summary = "Record a bank transfer", parameters = "IdemKey")
+    @Returns(schema = "Invoice")
+    public RestResponse<JsonNode> markPaid(
+            @PathParam("org") String org, @PathParam("invoice") String invoice, Body<MarkPaidRequest> body) {
+        MarkPaidRequest form = body.read();
         Map<String, Object> details = new HashMap<>(Map.of("invoice_id", invoice));
         details.put("amount", form.amount());
         String path = changes.path(org, "invoices", invoice, "actions", "mark-paid");
@@ -222,8 +290,11 @@ public class TenantResource {
     @Staff
     @Path("/{org}/invoices/{invoice}/actions/void")
     @Consumes("application/json")
-    public Response voidInvoice(@PathParam("org") String org, @PathParam("invoice") String invoice, byte[] body) {
-        StaffNote form = bodies.read(body, StaffNote.class);
+    @Endpoint(id = "voidInvoice", summary = "Void an invoice", parameters = "IdemKey")
+    @Returns(schema = "Invoice")
+    public RestResponse<JsonNode> voidInvoice(
+            @PathParam("org") String org, @PathParam("invoice") String invoice, Body<StaffNote> body) {
+        StaffNote form = body.read();
         String path = changes.path(org, "invoices", invoice, "actions", "void");
         return changes.apply(org, new Change("POST", path, "invoice.voided", form, Map.of("invoice_id", invoice)));
     }
@@ -232,8 +303,11 @@ public class TenantResource {
     @Staff
     @Path("/{org}/invoices/{invoice}/actions/refund")
     @Consumes("application/json")
-    public Response refund(@PathParam("org") String org, @PathParam("invoice") String invoice, byte[] body) {
-        RefundRequest form = bodies.read(body, RefundRequest.class);
+    @Endpoint(id = "refundInvoice", summary = "Refund a payment", parameters = "IdemKey")
+    @Returns(schema = "Invoice")
+    public RestResponse<JsonNode> refund(
+            @PathParam("org") String org, @PathParam("invoice") String invoice, Body<RefundRequest> body) {
+        RefundRequest form = body.read();
         Map<String, Object> details = Map.of("invoice_id", invoice, "amount", form.amount());
         String path = changes.path(org, "invoices", invoice, "actions", "refund");
         return changes.apply(org, new Change("POST", path, "invoice.refunded", form, details));

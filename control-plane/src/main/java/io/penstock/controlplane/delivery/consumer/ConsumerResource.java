@@ -7,15 +7,20 @@ import io.penstock.controlplane.clients.broker.StatusViews;
 import io.penstock.controlplane.clients.broker.Statuses;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Listing;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.StreamAccess;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
@@ -30,14 +35,16 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.jboss.resteasy.reactive.RestResponse;
+import org.jboss.resteasy.reactive.RestResponse.ResponseBuilder;
 
 /** Consumers of a stream, as the broker has them. */
 @Path("/v1/accounts/{account}/streams/{stream}/consumers")
+@Tag("consumers")
 @Produces("application/json")
 @RunOnVirtualThread
 public class ConsumerResource {
@@ -49,7 +56,6 @@ public class ConsumerResource {
     private final JetStream jetStream;
     private final Consumers consumers;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
 
     ConsumerResource(
@@ -59,7 +65,6 @@ public class ConsumerResource {
             JetStream jetStream,
             Consumers consumers,
             Paging paging,
-            Bodies bodies,
             Idempotency idempotency) {
         this.statuses = statuses;
         this.diagnoses = diagnoses;
@@ -67,25 +72,31 @@ public class ConsumerResource {
         this.jetStream = jetStream;
         this.consumers = consumers;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
     }
 
     /** Until when. */
+    @Schema(input = true)
     public record PauseRequest(
             @NotNull(message = "a time is needed") Instant pauseUntil) {}
 
     /** Where to go on; without it at the first message that is not acknowledged. */
+    @Schema(input = true)
     public record ResetRequest(
+            @Doc(value = "Next stream sequence; without it the first one not acknowledged.", format = "uint64")
             @Pattern(regexp = "\\d{1,20}", message = "a sequence as a string of digits")
             String seq) {}
 
     /** Whose client loses the pin. */
+    @Schema(input = true)
     public record UnpinRequest(
-            @NotNull(message = "a group is needed") String group) {}
+            @Doc(maxLength = 16) @NotNull(message = "a group is needed")
+            String group) {}
 
     @GET
     @Requires(Permission.CONSUMERS_READ)
+    @Endpoint(id = "listConsumers", summary = "List consumers")
+    @Returns(schema = "ConsumerPage")
     public Paging.Page<ObjectNode> list(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
@@ -106,17 +117,19 @@ public class ConsumerResource {
     @POST
     @Requires(Permission.CONSUMERS_WRITE)
     @Consumes("application/json")
-    public Response create(
+    @Endpoint(id = "createConsumer", summary = "Create a consumer", parameters = "IdemKey")
+    @Returns(status = 201, schema = "Consumer", dryRun = "ConsumerDryRun")
+    public RestResponse<ObjectNode> create(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        ObjectNode wanted = Consumers.wanted(bodies.object(body));
+            @Doc(schema = "ConsumerCreate") Body<ObjectNode> body) {
+        ObjectNode wanted = Consumers.wanted(body.object());
         access.require(account, stream, Permission.CONSUMERS_WRITE);
         if (dryRun) {
-            return Response.ok(consumers.tryCreate(account, stream, wanted)).build();
+            return DryRuns.answer(consumers.tryCreate(account, stream, wanted));
         }
-        return idempotency.onceResuming(body, earlier -> {
+        return idempotency.onceResuming(body.bytes(), earlier -> {
             ObjectNode made = consumers.create(account, stream, wanted, earlier);
             return Idempotency.Answer.created(
                     made,
@@ -128,7 +141,9 @@ public class ConsumerResource {
     @GET
     @Requires(Permission.CONSUMERS_READ)
     @Path("/{consumer}")
-    public Response get(
+    @Endpoint(id = "getConsumer", summary = "Read a consumer")
+    @Returns(schema = "Consumer")
+    public RestResponse<ObjectNode> get(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
@@ -144,6 +159,8 @@ public class ConsumerResource {
     @GET
     @Requires(Permission.CONSUMERS_READ)
     @Path("/{consumer}/status")
+    @Endpoint(id = "getConsumerStatus", summary = "Why a consumer is stuck; its counts, ack latency and redrive")
+    @Returns(schema = "ConsumerStatus")
     public ObjectNode status(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
@@ -155,6 +172,11 @@ public class ConsumerResource {
     @GET
     @Requires(Permission.CONSUMERS_READ)
     @Path("/{consumer}/pending")
+    @Endpoint(
+            id = "listPendingMessages",
+            summary = "List messages that wait for an acknowledgement",
+            description = "`page[size]` at most 100.")
+    @Returns(schema = "PendingMessagePage")
     public Paging.Page<ObjectNode> pending(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
@@ -175,25 +197,29 @@ public class ConsumerResource {
     @Requires(Permission.CONSUMERS_WRITE)
     @Path("/{consumer}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(
+    @Endpoint(id = "updateConsumer", summary = "Change a consumer", parameters = "IfMatchRequired")
+    @Returns(schema = "Consumer", dryRun = "ConsumerDryRun")
+    public RestResponse<ObjectNode> update(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        ObjectNode patch = Consumers.fields(bodies.object(body));
+            @Doc(schema = "ConsumerPatch") Body<ObjectNode> body) {
+        ObjectNode patch = Consumers.fields(body.object());
         JsonNode current = consumers.find(account, stream, consumer, Permission.CONSUMERS_WRITE);
         Etags.require(ifMatch, Views.etag(current));
         return dryRun
-                ? Response.ok(consumers.tryUpdate(account, current, patch)).build()
+                ? DryRuns.answer(consumers.tryUpdate(account, current, patch))
                 : answer(consumers.update(account, current, patch));
     }
 
     @DELETE
     @Requires(Permission.CONSUMERS_WRITE)
     @Path("/{consumer}")
-    public Response delete(
+    @Endpoint(id = "deleteConsumer", summary = "Delete a consumer", parameters = "IfMatchRequired")
+    @Returns(dryRun = "ConsumerDeleteDryRun")
+    public RestResponse<Object> delete(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
@@ -202,85 +228,93 @@ public class ConsumerResource {
         JsonNode current = consumers.find(account, stream, consumer, Permission.CONSUMERS_WRITE);
         Etags.require(ifMatch, Views.etag(current));
         if (dryRun) {
-            return Response.ok(consumers.tryDelete(account, current)).build();
+            return DryRuns.answer(consumers.tryDelete(account, current));
         }
         consumers.delete(account, stream, consumer, current);
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     @POST
     @Requires(Permission.CONSUMERS_WRITE)
     @Path("/{consumer}/actions/pause")
     @Consumes("application/json")
-    public Response pause(
+    @Endpoint(id = "pauseConsumer", summary = "Pause a consumer until a time", parameters = "IdemKey")
+    @Returns(schema = "Consumer")
+    public RestResponse<ObjectNode> pause(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        PauseRequest form = bodies.read(body, PauseRequest.class);
-        return act(account, stream, consumer, dryRun, body, new Consumers.Action.Pause(form.pauseUntil()));
+            Body<PauseRequest> body) {
+        PauseRequest form = body.read();
+        return act(account, stream, consumer, dryRun, body.bytes(), new Consumers.Action.Pause(form.pauseUntil()));
     }
 
     @POST
     @Requires(Permission.CONSUMERS_WRITE)
     @Path("/{consumer}/actions/resume")
     @Consumes("application/json")
-    public Response resume(
+    @Endpoint(id = "resumeConsumer", summary = "Let a paused consumer go on", parameters = "IdemKey")
+    @Returns(schema = "Consumer")
+    public RestResponse<ObjectNode> resume(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        bodies.nothing(body);
-        return act(account, stream, consumer, dryRun, body, new Consumers.Action.Pause(null));
+            Body<Void> body) {
+        body.requireEmpty();
+        return act(account, stream, consumer, dryRun, body.bytes(), new Consumers.Action.Pause(null));
     }
 
     @POST
     @Requires(Permission.CONSUMERS_WRITE)
     @Path("/{consumer}/actions/reset")
     @Consumes("application/json")
-    public Response reset(
+    @Endpoint(id = "resetConsumer", summary = "Move a consumer to another position", parameters = "IdemKey")
+    @Returns(schema = "Consumer")
+    public RestResponse<ObjectNode> reset(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        ResetRequest form = bodies.read(body, ResetRequest.class);
-        return act(account, stream, consumer, dryRun, body, new Consumers.Action.Reset(form.seq()));
+            Body<ResetRequest> body) {
+        ResetRequest form = body.read();
+        return act(account, stream, consumer, dryRun, body.bytes(), new Consumers.Action.Reset(form.seq()));
     }
 
     @POST
     @Requires(Permission.CONSUMERS_WRITE)
     @Path("/{consumer}/actions/unpin")
     @Consumes("application/json")
-    public Response unpin(
+    @Endpoint(id = "unpinConsumer", summary = "Take the pin from the client that holds it", parameters = "IdemKey")
+    @Returns(schema = "Consumer")
+    public RestResponse<ObjectNode> unpin(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        UnpinRequest form = bodies.read(body, UnpinRequest.class);
-        return act(account, stream, consumer, dryRun, body, new Consumers.Action.Unpin(form.group()));
+            Body<UnpinRequest> body) {
+        UnpinRequest form = body.read();
+        return act(account, stream, consumer, dryRun, body.bytes(), new Consumers.Action.Unpin(form.group()));
     }
 
-    private Response act(
+    private RestResponse<ObjectNode> act(
             String account, String stream, String consumer, boolean dryRun, byte[] body, Consumers.Action action) {
         JsonNode current = consumers.find(account, stream, consumer, Permission.CONSUMERS_WRITE);
         if (dryRun) {
             consumers.tryAction(account, current, action);
-            return Response.ok(DryRuns.action(
-                            Map.of("messages", current.path("num_pending").asText("0"))))
-                    .build();
+            return DryRuns.answer(DryRuns.action(
+                    Map.of("messages", current.path("num_pending").asText("0"))));
         }
         return idempotency.once(body, () -> {
             ObjectNode after = consumers.act(account, stream, consumer, action);
-            return new Idempotency.Answer(200, after, after, after.path("etag").asText(), null);
+            return new Idempotency.Answer<>(
+                    200, after, after, after.path("etag").asText(), null);
         });
     }
 
-    private static Response answer(ObjectNode consumer) {
-        return Response.ok(consumer)
+    private static RestResponse<ObjectNode> answer(ObjectNode consumer) {
+        return ResponseBuilder.ok(consumer)
                 .header("ETag", consumer.path("etag").asText())
                 .build();
     }

@@ -2,16 +2,23 @@ package io.penstock.controlplane.delivery.deadletter;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.MessageResource;
 import io.penstock.controlplane.streams.stream.Messages;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.ws.rs.Consumes;
@@ -22,13 +29,14 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.List;
 import java.util.Map;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** The dead letters of an account. */
 @Path("/v1")
+@Tag("consumers")
 @Produces("application/json")
 @RunOnVirtualThread
 public class DeadLetterResource {
@@ -37,52 +45,83 @@ public class DeadLetterResource {
     private final DeadLetterPlaces places;
     private final DeadLetters letters;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
 
-    DeadLetterResource(
-            DeadLetterPlaces places, DeadLetters letters, Paging paging, Bodies bodies, Idempotency idempotency) {
+    DeadLetterResource(DeadLetterPlaces places, DeadLetters letters, Paging paging, Idempotency idempotency) {
         this.places = places;
         this.letters = letters;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
     }
 
     /** A message that a consumer gave up on. */
+    @Schema
     public record DeadLetter(
-            String deadLetterStream,
+            @Doc(schema = "StreamName") String deadLetterStream,
+
+            @Doc(value = "In the dead-letter stream.", format = "uint64")
             String seq,
+
+            @Doc(value = "When it was stored there.", format = "date-time")
             String time,
+
             String deadLetterSubject,
-            String reason,
+            @Doc("`max_deliver` or `terminated`.") String reason,
+
+            @Nullable @Doc("The client's reason for terminating it.")
             String detail,
+
             long deliveries,
-            String stream,
+            @Doc("Where it came from.") String stream,
             String consumer,
-            String subject,
+            @Doc("Its original subject.") String subject,
+
+            @Doc(value = "Its original sequence.", format = "uint64")
             String streamSeq,
-            Map<String, List<String>> headers,
-            long size,
+
+            @Doc("Without `Penstock-Dead-*`.") Map<String, List<String>> headers,
+            @Doc("Payload bytes, whole.") long size,
             Messages.Payload payload) {}
 
     /** Which dead letters to delete. */
+    @Schema(
+            input = true,
+            description = "Exactly one of `sequences` and `all`. Messages that are no dead letters, or do not match"
+                    + " `stream` and `consumer`, are left alone.")
     public record DiscardRequest(
-            @NotNull(message = "a stream is needed") String deadLetterStream,
-            List<String> sequences,
-            Boolean all,
-            String stream,
-            String consumer,
+            @Doc(schema = "StreamName") @NotNull(message = "a stream is needed")
+            String deadLetterStream,
 
+            @Doc(value = "Sequences in the dead-letter stream.", minItems = 1, maxItems = 1000, format = "uint64")
+            List<String> sequences,
+
+            Boolean all,
+            @Doc("Only those from this stream.") String stream,
+            @Doc("Only those of this consumer.") String consumer,
+
+            @Doc(value = "With `all`: the `next_seq` of the call before.", format = "uint64")
             @Pattern(regexp = "\\d{1,18}", message = "a sequence as a string of digits")
             String startSeq) {}
 
     /** {@code nextSeq} is null when the stream was searched to its end. */
-    public record DiscardResult(String discarded, String nextSeq) {}
+    @Schema
+    public record DiscardResult(
+            @Doc(format = "uint64") String discarded,
+
+            @Nullable
+            @Doc(
+                    value = "One call looks at 1000 messages. Unless this is null, call again with it as `start_seq`.",
+                    format = "uint64")
+            String nextSeq) {}
 
     @GET
     @Requires(Permission.CONSUMERS_READ)
     @Path("/accounts/{account}/dead-letter-consumers")
+    @Endpoint(
+            id = "listDeadLetterConsumers",
+            summary = "List the consumers that have dead letters set up",
+            description = "In order of streams and names. `page[size]` at most 100.")
+    @Returns(schema = "DeadLetterConsumerPage")
     public Paging.Page<ObjectNode> consumers(@PathParam("account") String account, @Context UriInfo uri) {
         Window window = paging.window(uri, MAX_PAGE);
         StreamSubjects.Page<ObjectNode> page = places.consumers(account, window);
@@ -92,13 +131,33 @@ public class DeadLetterResource {
     @GET
     @Requires(Permission.MESSAGES_READ)
     @Path("/accounts/{account}/dead-letters")
+    @Endpoint(
+            id = "listDeadLetters",
+            summary = "List an account's dead letters",
+            description = "By dead-letter stream, and newest first within one. Looks in the streams that take a "
+                    + "consumer's `dead_letter_subject`, and in those that `set-up-dead-letters` made, so the "
+                    + "dead letters of a deleted consumer stay findable. With `stream` and `consumer` of an "
+                    + "existing consumer it looks only at that one's subject. `page[size]` at most 100. A page "
+                    + "can be short or empty and still have a next one.")
     public Paging.Page<DeadLetter> list(
             @PathParam("account") String account,
-            @QueryParam("stream") String stream,
-            @QueryParam("consumer") String consumer,
-            @QueryParam("reason") String reason,
-            @QueryParam("dead_letter_stream") String deadLetterStream,
-            @QueryParam("max_payload") String maxPayload,
+            @QueryParam("stream") @Doc("Only those from this stream.") String stream,
+            @QueryParam("consumer") @Doc("Only those of this consumer.") String consumer,
+            @QueryParam("reason")
+                    @Doc(
+                            value = "Only those with this reason.",
+                            values = {"max_deliver", "terminated"})
+                    String reason,
+            @QueryParam("dead_letter_stream") @Doc("Looks only in this stream, which may be any.")
+                    String deadLetterStream,
+            @QueryParam("max_payload")
+                    @Doc(
+                            value = "Bytes of payload shown of each message.",
+                            type = "integer",
+                            minimum = 0,
+                            maximum = 1048576,
+                            byDefault = "16384")
+                    String maxPayload,
             @Context UriInfo uri) {
         Window window = paging.window(uri, MAX_PAGE);
         int preview = MessageResource.preview(maxPayload);
@@ -117,19 +176,25 @@ public class DeadLetterResource {
     @Requires(Permission.STREAMS_WRITE)
     @Path("/accounts/{account}/dead-letters/actions/discard")
     @Consumes("application/json")
-    public Response discard(@PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        DiscardRequest form = bodies.read(body, DiscardRequest.class);
+    @Endpoint(
+            id = "discardDeadLetters",
+            summary = "Discard dead letters",
+            description = "A dry run has the same answer and changes nothing.",
+            parameters = "IdemKey")
+    @Returns(dryRun = "DiscardResult")
+    public RestResponse<DiscardResult> discard(
+            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<DiscardRequest> body) {
+        DiscardRequest form = body.read();
         Selection selection = Selection.of(form.sequences(), form.all());
         DeadLetterFilter filter = new DeadLetterFilter(form.stream(), form.consumer(), null);
         DeadLetterPlaces.Place place = places.in(account, form.deadLetterStream(), filter, Permission.STREAMS_WRITE);
         long from = form.startSeq() == null ? 1 : Long.parseLong(form.startSeq());
         if (dryRun) {
-            return Response.ok(letters.discard(account, place, filter, selection, from, true))
-                    .build();
+            return DryRuns.answer(letters.discard(account, place, filter, selection, from, true));
         }
-        return idempotency.once(body, () -> {
+        return idempotency.once(body.bytes(), () -> {
             DiscardResult done = letters.discard(account, place, filter, selection, from, false);
-            return new Idempotency.Answer(200, done, done, null, null);
+            return new Idempotency.Answer<>(200, done, done, null, null);
         });
     }
 }

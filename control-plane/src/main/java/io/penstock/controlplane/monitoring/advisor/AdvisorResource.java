@@ -2,12 +2,17 @@ package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.monitoring.history.Samples;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.PATCH;
@@ -22,6 +27,7 @@ import java.util.stream.Collectors;
 
 /** The state of an account's advisor, and its thresholds. */
 @Path("/v1/accounts/{account}/advisor")
+@Tag("advisor")
 @Produces("application/json")
 @RunOnVirtualThread
 public class AdvisorResource {
@@ -29,38 +35,51 @@ public class AdvisorResource {
     private final AdvisorStates states;
     private final Advisor advisor;
     private final Samples samples;
-    private final Bodies bodies;
     private final Audit audit;
 
-    AdvisorResource(
-            AccountAccess access, AdvisorStates states, Advisor advisor, Samples samples, Bodies bodies, Audit audit) {
+    AdvisorResource(AccountAccess access, AdvisorStates states, Advisor advisor, Samples samples, Audit audit) {
         this.access = access;
         this.states = states;
         this.advisor = advisor;
         this.samples = samples;
-        this.bodies = bodies;
         this.audit = audit;
     }
 
     /** The counts are of the findings that the caller may see. */
+    @Schema
     public record AdvisorStatus(
-            Instant checkedAt,
-            boolean complete,
+            @Nullable @Doc("Null before the first check.") Instant checkedAt,
+            @Doc("Whether the last check saw everything.") boolean complete,
             long critical,
             long warning,
             long info,
             long dismissed,
-            int omitted,
+            @Doc("Findings beyond the 1,000 worst.") int omitted,
             AdvisorSettings settings) {}
 
     /** Windows and thresholds, as they are shown. */
+    @Schema
     public record AdvisorSettings(
+            @Doc("How long an event such as a dropped message counts. From 1s to 24h; the default is 15m.")
             String window,
+
+            @Doc("Redeliveries within the window that make a storm. The default is 100.")
             long stormRedeliveries,
+
+            @Doc("Reconnects within the window that make an edge site flap. At most 100; the default is 3.")
             long flappingReconnects,
+
+            @Doc("How long a consumer may hold an interest stream's messages unread. The default is 24h.")
             String abandonedAfter,
+
+            @Doc("How long a credential may go without a connection. The default is 720h.")
             String unusedAfter,
+
+            @Doc("How early a credential's expiry is reported. The default is 336h.")
             String expiringWithin,
+
+            @Doc("How long an edge site may be disconnected, or a stalled mirror or source behind. The "
+                    + "default is 2m.")
             String outageAfter) {
         static AdvisorSettings of(Thresholds set) {
             return new AdvisorSettings(
@@ -75,17 +94,34 @@ public class AdvisorResource {
     }
 
     /** Null gives a setting its default. */
+    @Schema(input = true)
     public record AdvisorSettingsPatch(
+            @Nullable @Doc("How long an event such as a dropped message counts. From 1s to 24h; the default is 15m.")
             String window,
+
+            @Nullable @Doc("Redeliveries within the window that make a storm. The default is 100.")
             Long stormRedeliveries,
+
+            @Nullable @Doc("Reconnects within the window that make an edge site flap. At most 100; the default is 3.")
             Long flappingReconnects,
+
+            @Nullable @Doc("How long a consumer may hold an interest stream's messages unread. The default is 24h.")
             String abandonedAfter,
+
+            @Nullable @Doc("How long a credential may go without a connection. The default is 720h.")
             String unusedAfter,
+
+            @Nullable @Doc("How early a credential's expiry is reported. The default is 336h.")
             String expiringWithin,
+
+            @Nullable
+            @Doc("How long an edge site may be disconnected, or a stalled mirror or source behind. The "
+                    + "default is 2m.")
             String outageAfter) {}
 
     @GET
     @Requires(Permission.STREAMS_READ)
+    @Endpoint(id = "getAdvisor", summary = "Count the findings and read the advisor's settings")
     public AdvisorStatus get(@PathParam("account") String account) {
         samples.wake(access.require(account, Permission.STREAMS_READ).orgId(), account);
         return status(account);
@@ -95,8 +131,12 @@ public class AdvisorResource {
     @Requires(Permission.STREAMS_READ)
     @Path("/actions/check")
     @Consumes("application/json")
-    public AdvisorStatus check(@PathParam("account") String account, byte[] body) {
-        bodies.nothing(body);
+    @Endpoint(
+            id = "checkAdvisor",
+            summary = "Check the account now",
+            description = "The advisor also checks after each sample of the account.")
+    public AdvisorStatus check(@PathParam("account") String account, Body<Void> body) {
+        body.requireEmpty();
         advisor.check(access.require(account, Permission.STREAMS_READ).orgId(), account);
         return status(account);
     }
@@ -105,9 +145,10 @@ public class AdvisorResource {
     @Requires(Permission.ACCOUNTS_WRITE)
     @Path("/settings")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public AdvisorSettings update(@PathParam("account") String account, byte[] body) {
-        bodies.read(body, AdvisorSettingsPatch.class);
-        ObjectNode patch = bodies.object(body);
+    @Endpoint(id = "updateAdvisorSettings", summary = "Change the advisor's windows and thresholds")
+    public AdvisorSettings update(@PathParam("account") String account, Body<AdvisorSettingsPatch> body) {
+        body.read();
+        ObjectNode patch = body.object();
         return access.require(account, Permission.ACCOUNTS_WRITE, (scope, _) -> {
             AdvisorStateEntity row = states.lock(scope, account);
             Thresholds before = Thresholds.of(states.settings(row));

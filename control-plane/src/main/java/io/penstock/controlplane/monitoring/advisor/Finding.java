@@ -1,6 +1,8 @@
 package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.support.web.Etags;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -40,7 +42,12 @@ public record Finding(
     }
 
     /** A measured or configured figure. {@code unit} is count, bytes or seconds. */
-    public record Evidence(String label, double value, String unit, String text) {
+    @Schema(name = "FindingEvidence")
+    public record Evidence(
+            String label,
+            double value,
+            @Doc(values = {"count", "bytes", "seconds"}) String unit,
+            @Doc("The value for people.") String text) {
         static Evidence count(String label, long count) {
             return new Evidence(label, (double) count, "count", Figures.count(count));
         }

@@ -1,18 +1,25 @@
 package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Param;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.Size;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DefaultValue;
@@ -24,7 +31,6 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Clock;
 import java.time.Instant;
@@ -36,9 +42,11 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** An account's findings, their fixes and their dismissal. */
 @Path("/v1/accounts/{account}/findings")
+@Tag("advisor")
 @Produces("application/json")
 @RunOnVirtualThread
 public class FindingResource {
@@ -49,7 +57,6 @@ public class FindingResource {
     private final Advisor advisor;
     private final Fixes fixes;
     private final Paging paging;
-    private final Bodies bodies;
     private final Audit audit;
     private final Clock clock;
 
@@ -59,7 +66,6 @@ public class FindingResource {
             Advisor advisor,
             Fixes fixes,
             Paging paging,
-            Bodies bodies,
             Audit audit,
             Clock clock) {
         this.access = access;
@@ -67,43 +73,77 @@ public class FindingResource {
         this.advisor = advisor;
         this.fixes = fixes;
         this.paging = paging;
-        this.bodies = bodies;
         this.audit = audit;
         this.clock = clock;
     }
 
     /** A finding as it is shown. */
+    @Schema
     public record AdvisorFinding(
+            @Doc(value = "The same for a kind and target each time.", pattern = "^fnd_[0-9a-f]{24}$")
             String id,
-            FindingKind kind,
+
+            @Doc(schema = "FindingKind") FindingKind kind,
             Finding.Severity severity,
             Target target,
             String title,
             String summary,
             List<Finding.Evidence> evidence,
             String advice,
+
+            @Doc("The recommended one first. Empty when no change that the service can make would help.")
             List<FindingFix> fixes,
+
             Instant since,
+
+            @Doc("False when the last check lacked the data to decide.")
             boolean confirmed,
-            Review.Dismissal dismissal,
+
+            @Nullable Review.Dismissal dismissal,
             String etag)
             implements Shown {}
 
     /** A fix as it is shown. {@code confirm} is the name that a request must repeat, or null. */
+    @Schema
     public record FindingFix(
             String id,
             String label,
-            String effect,
+            @Doc("What it changes and removes.") String effect,
             List<Fix.Change> changes,
-            String permission,
+            @Doc(schema = "Permission") String permission,
+
+            @Nullable @Doc("Set for a fix that deletes or revokes: the name that the request must repeat.")
             String confirm,
+
+            @Nullable @Doc("The proposed byte limit, for a fix whose size the request may choose.")
             Long maxBytes) {}
 
     /** Without {@code fix}, the finding's first one. {@code maxBytes} replaces the size that it proposes. */
-    public record FixRequest(String fix, String confirm, Long maxBytes) {}
+    @Schema(input = true)
+    public record FixRequest(
+            @Doc("The id of one of the finding's fixes; without it, the first.")
+            String fix,
+
+            @Doc("The fix's `confirm`, where it has one.") String confirm,
+
+            @Doc("Replaces the fix's `max_bytes`. It must exceed the stream's size and its present limit.")
+            Long maxBytes) {}
 
     /** {@code removes} is known in a dry run only, and {@code creds} comes from a fix that issues a credential. */
-    public record FixResult(boolean applied, FindingFix fix, JsonNode removes, String creds) {
+    @Schema
+    public record FixResult(
+            @Doc("False for a dry run.") boolean applied,
+            FindingFix fix,
+
+            @Nullable
+            @Doc(
+                    value =
+                            "In a dry run: the stored messages that the fix would remove. Null where it cannot remove any.",
+                    schema = "FixRemoval")
+            JsonNode removes,
+
+            @Nullable @Doc("The new credentials file, shown once.")
+            String creds) {
         @Override
         public String toString() {
             return "FixResult[" + fix.id() + "]";
@@ -111,15 +151,26 @@ public class FindingResource {
     }
 
     /** Why a finding needs no action. */
+    @Schema(input = true)
     public record DismissRequest(
             @Size(max = 500, message = "at most 500 characters")
             String reason) {}
 
     @GET
     @Requires(Permission.STREAMS_READ)
+    @Endpoint(
+            id = "listFindings",
+            summary = "List findings, worst first",
+            description = "Findings on consumers need consumers:read too, and those on credentials and edge sites "
+                    + "need credentials:read.")
     public Paging.Page<AdvisorFinding> list(
             @PathParam("account") String account,
-            @QueryParam("filter[state]") @DefaultValue("open") String state,
+            @QueryParam("filter[state]")
+                    @DefaultValue("open")
+                    @Doc(
+                            values = {"open", "dismissed"},
+                            byDefault = "open")
+                    String state,
             @Context UriInfo uri) {
         if (!List.of("open", "dismissed").contains(state)) {
             throw ProblemException.invalidQuery("filter[state]", "open or dismissed");
@@ -140,21 +191,34 @@ public class FindingResource {
     @GET
     @Requires(Permission.STREAMS_READ)
     @Path("/{finding}")
-    public Response get(@PathParam("account") String account, @PathParam("finding") String id) {
-        return Etags.answer(view(stored(account, id).orElseThrow(ProblemException::notFound)));
+    @Endpoint(id = "getFinding", summary = "Read a finding")
+    public RestResponse<AdvisorFinding> get(@PathParam("account") String account, @PathParam("finding") String id) {
+        return Etags.ok(view(stored(account, id).orElseThrow(ProblemException::notFound)));
     }
 
     @POST
     @Requires(Permission.STREAMS_READ)
     @Path("/{finding}/actions/fix")
     @Consumes("application/json")
+    @Endpoint(
+            id = "fixFinding",
+            summary = "Apply a fix",
+            description = "Needs the fix's own permission too. The account is checked first: a finding that has "
+                    + "ended gives 409, and one whose target or fix has changed gives 412. A repeat after a "
+                    + "success gives 404.",
+            parameters = "IfMatchRequired")
+    @Param(
+            name = "Idempotency-Key",
+            in = "header",
+            doc = @Doc(value = "Required for the fix that issues a credential.", maxLength = 255))
+    @Returns(dryRun = "FixResult")
     public FixResult fix(
             @PathParam("account") String account,
             @PathParam("finding") String id,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        FixRequest form = bodies.read(body, FixRequest.class);
+            @Doc(optional = true) Body<FixRequest> body) {
+        FixRequest form = body.read();
         Finding finding =
                 stored(account, id).orElseThrow(ProblemException::notFound).finding();
         Etags.require(ifMatch, finding.etag());
@@ -194,9 +258,15 @@ public class FindingResource {
     @Requires(Permission.STREAMS_READ)
     @Path("/{finding}/actions/dismiss")
     @Consumes("application/json")
-    public Response dismiss(@PathParam("account") String account, @PathParam("finding") String id, byte[] body) {
-        String reason = Objects.toString(bodies.read(body, DismissRequest.class).reason(), "")
-                .strip();
+    @Endpoint(
+            id = "dismissFinding",
+            summary = "Dismiss a finding until it ends or gets worse",
+            description = "Needs streams:write, consumers:write or credentials:write too, by its target.")
+    public RestResponse<AdvisorFinding> dismiss(
+            @PathParam("account") String account,
+            @PathParam("finding") String id,
+            @Doc(optional = true) Body<DismissRequest> body) {
+        String reason = Objects.toString(body.read().reason(), "").strip();
         return mark(
                 account,
                 id,
@@ -209,8 +279,13 @@ public class FindingResource {
     @Requires(Permission.STREAMS_READ)
     @Path("/{finding}/actions/restore-finding")
     @Consumes("application/json")
-    public Response restore(@PathParam("account") String account, @PathParam("finding") String id, byte[] body) {
-        bodies.nothing(body);
+    @Endpoint(
+            id = "restoreFinding",
+            summary = "Take a dismissal back",
+            description = "Needs the same permissions as dismissing.")
+    public RestResponse<AdvisorFinding> restore(
+            @PathParam("account") String account, @PathParam("finding") String id, Body<Void> body) {
+        body.requireEmpty();
         return mark(account, id, "finding.restored", Map.of(), _ -> null);
     }
 
@@ -222,13 +297,13 @@ public class FindingResource {
         return scope.rights().allows(entry.finding().kind().read(), scope.projectId());
     }
 
-    private Response mark(
+    private RestResponse<AdvisorFinding> mark(
             String account,
             String id,
             String event,
             Map<String, ?> details,
             Function<Scope, Review.Dismissal> dismissal) {
-        return Etags.answer(access.require(account, Permission.STREAMS_READ, (scope, _) -> {
+        return Etags.ok(access.require(account, Permission.STREAMS_READ, (scope, _) -> {
             AdvisorStateEntity row = states.lock(scope, account);
             Review review = states.review(row);
             Review.Entry entry =

@@ -2,6 +2,7 @@ package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import java.util.List;
 
@@ -46,6 +47,7 @@ public record Fix(String id, Action action, String label, String effect, List<Ch
     }
 
     /** A setting before and after, as people read it. */
+    @Schema(name = "FixChange")
     public record Change(String field, String from, String to) {}
 
     /** The byte limit that the fix proposes and a request may replace; null if there is none. */

@@ -6,23 +6,29 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.delivery.consumer.ConsumerResource;
+import io.penstock.controlplane.delivery.consumer.ConsumerResource.PauseRequest;
 import io.penstock.controlplane.delivery.consumer.Consumers;
 import io.penstock.controlplane.delivery.deadletter.DeadLetterActionResource;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.delivery.deadletter.DeadLetterActionResource.DeadLetterSetup;
 import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.controlplane.provisioning.credential.CredentialResource;
+import io.penstock.controlplane.provisioning.credential.CredentialResource.IssueRequest;
 import io.penstock.controlplane.provisioning.credential.IssuanceResource;
+import io.penstock.controlplane.provisioning.credential.RevokeRequest;
 import io.penstock.controlplane.streams.kv.KvResource;
 import io.penstock.controlplane.streams.object.ObjectResource;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.streams.stream.StreamResource;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.ws.rs.core.Response;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /**
  * Applies a fix by calling the REST operation that makes the same change by hand, so its checks, limits and audit event are the
@@ -39,6 +45,7 @@ class Fixes {
     private final DeadLetterActionResource deadLetters;
     private final CredentialResource credentials;
     private final IssuanceResource issuances;
+    private final Bodies bodies;
     private final ObjectMapper json;
     private final Clock clock;
 
@@ -52,6 +59,7 @@ class Fixes {
             DeadLetterActionResource deadLetters,
             CredentialResource credentials,
             IssuanceResource issuances,
+            Bodies bodies,
             ObjectMapper json,
             Clock clock) {
         this.streams = streams;
@@ -63,6 +71,7 @@ class Fixes {
         this.deadLetters = deadLetters;
         this.credentials = credentials;
         this.issuances = issuances;
+        this.bodies = bodies;
         this.json = json;
         this.clock = clock;
     }
@@ -71,8 +80,8 @@ class Fixes {
     JsonNode apply(String account, Finding finding, Fix fix, boolean dryRun) {
         Target target = finding.target();
         String etag = currentEtag(account, finding, fix);
-        byte[] body = bytes(fix.body());
-        Response answer = switch (fix.action()) {
+        Body<ObjectNode> body = body(fix.body(), ObjectNode.class);
+        RestResponse<?> answer = switch (fix.action()) {
             case UPDATE_STREAM ->
                 switch (target.type()) {
                     case KV_BUCKET -> kvBuckets.update(account, target.name(), etag, dryRun, body);
@@ -82,13 +91,17 @@ class Fixes {
             case CREATE_STREAM -> streams.create(account, dryRun, false, body);
             case UPDATE_CONSUMER ->
                 consumerOperations.update(account, target.stream(), target.name(), etag, dryRun, body);
-            case SET_UP_DEAD_LETTERS -> deadLetters.setUp(account, target.stream(), target.name(), dryRun, body);
+            case SET_UP_DEAD_LETTERS ->
+                deadLetters.setUp(
+                        account, target.stream(), target.name(), dryRun, body(fix.body(), DeadLetterSetup.class));
             case PAUSE_CONSUMER ->
                 consumerOperations.pause(account, target.stream(), target.name(), dryRun, pause(fix));
             case DELETE_CONSUMER -> consumerOperations.delete(account, target.stream(), target.name(), etag, dryRun);
-            case REVOKE_CREDENTIAL -> issuances.revokeIssuance(target.id(), dryRun, body);
-            case ISSUE_CREDENTIAL -> credentials.issue(fix.body().path("user").asText(), dryRun, new byte[0]);
-            case RESTART_COUNT -> Response.noContent().build();
+            case REVOKE_CREDENTIAL ->
+                issuances.revokeIssuance(target.id(), dryRun, body(fix.body(), RevokeRequest.class));
+            case ISSUE_CREDENTIAL ->
+                credentials.issue(fix.body().path("user").asText(), dryRun, bodies.of(new byte[0], IssueRequest.class));
+            case RESTART_COUNT -> RestResponse.noContent();
         };
         if (answer.getHeaderString("Idempotent-Replayed") != null) {
             throw ProblemException.of(
@@ -137,13 +150,13 @@ class Fixes {
         }
     }
 
-    private byte[] pause(Fix fix) {
+    private Body<PauseRequest> pause(Fix fix) {
         Instant until =
                 clock.instant().plus(Durations.parse(fix.body().path("for").asText()));
-        return bytes(Fix.newBody().put("pause_until", until.toString()));
+        return body(Fix.newBody().put("pause_until", until.toString()), PauseRequest.class);
     }
 
-    private static byte[] bytes(ObjectNode body) {
-        return body.toString().getBytes(StandardCharsets.UTF_8);
+    private <T> Body<T> body(ObjectNode body, Class<T> type) {
+        return bodies.of(body.toString().getBytes(StandardCharsets.UTF_8), type);
     }
 }

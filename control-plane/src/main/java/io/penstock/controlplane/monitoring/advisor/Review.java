@@ -1,6 +1,7 @@
 package io.penstock.controlplane.monitoring.advisor;
 
 import io.penstock.controlplane.activity.sample.StreamSample;
+import io.penstock.controlplane.platform.api.Schema;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,6 +33,7 @@ public record Review(List<Entry> entries, Memory memory) {
      */
     public record Entry(Finding finding, Instant since, boolean confirmed, Dismissal dismissal) {}
 
+    @Schema(name = "FindingDismissal")
     public record Dismissal(Instant at, String by, String reason) {}
 
     /** @param counting whether the last check read every counter, so that a counter without a mark stood at zero */

@@ -2,7 +2,10 @@ package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.penstock.controlplane.activity.sample.StreamSample;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.streams.stream.StreamKind;
+import jakarta.annotation.Nullable;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -13,7 +16,16 @@ import java.util.Optional;
  * @param stream of a stream, a bucket or a consumer; else null
  * @param id of an edge site or a credential's issuance; else null
  */
-public record Target(Type type, String name, String stream, String id) {
+@Schema(name = "FindingTarget", description = "What a finding or an alert is about.")
+public record Target(
+        Type type,
+        String name,
+
+        @Nullable @Doc("Of a stream, a bucket or a consumer.")
+        String stream,
+
+        @Nullable @Doc("Of an edge site or a credential's issuance.")
+        String id) {
     public enum Type {
         ACCOUNT,
         STREAM,

@@ -4,13 +4,18 @@ import io.penstock.controlplane.monitoring.advisor.Codes;
 import io.penstock.controlplane.monitoring.advisor.FindingKind;
 import io.penstock.controlplane.monitoring.advisor.StoredJson;
 import io.penstock.controlplane.monitoring.advisor.Target;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -24,6 +29,7 @@ import java.util.List;
 
 /** An account's alerts, open and resolved. */
 @Path("/v1/accounts/{account}/alerts")
+@Tag("alerts")
 @Produces("application/json")
 @RunOnVirtualThread
 public class AlertResource {
@@ -40,25 +46,31 @@ public class AlertResource {
     }
 
     /** An alert as it is shown and sent. */
+    @Schema
     public record Alert(
-            String id,
+            @Doc(id = "alrt") String id,
             String accountId,
             String ruleId,
             String ruleName,
-            String kind,
+            @Doc("A kind of finding or a metric.") String kind,
             Target target,
-            String state,
+            @Doc(values = {"pending", "firing", "resolved"}) String state,
             String title,
-            String detail,
+            @Doc("The figures at the time it fired.") String detail,
             Instant since,
-            Instant firedAt,
-            Instant resolvedAt,
+            @Nullable Instant firedAt,
+            @Nullable Instant resolvedAt,
+
+            @Nullable @Doc(values = {"recovered", "dismissed", "deleted", "rule_changed"})
             String resolution) {}
 
     @GET
     @Requires(Permission.STREAMS_READ)
+    @Endpoint(id = "listAlerts", summary = "List alerts, newest first")
     public Paging.Page<Alert> list(
-            @PathParam("account") String account, @QueryParam("filter[state]") String state, @Context UriInfo uri) {
+            @PathParam("account") String account,
+            @QueryParam("filter[state]") @Doc(values = {"open", "pending", "firing", "resolved"}) String state,
+            @Context UriInfo uri) {
         Window window = paging.window(uri);
         List<AlertEntity.State> states = states(state);
         return access.require(account, Permission.STREAMS_READ, (scope, _) -> {

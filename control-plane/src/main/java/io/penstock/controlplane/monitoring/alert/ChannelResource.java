@@ -3,19 +3,26 @@ package io.penstock.controlplane.monitoring.alert;
 import io.penstock.controlplane.monitoring.advisor.Codes;
 import io.penstock.controlplane.monitoring.advisor.StoredJson;
 import io.penstock.controlplane.monitoring.webhook.WebhookUrl;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Param;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.ws.rs.Consumes;
@@ -28,14 +35,16 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jboss.resteasy.reactive.RestResponse;
+import org.jboss.resteasy.reactive.RestResponse.ResponseBuilder;
 
 /** An organisation's notification channels and their delivery logs. */
 @Path("/v1/orgs/{org}/notification-channels")
+@Tag("alerts")
 @Produces("application/json")
 @RunOnVirtualThread
 public class ChannelResource {
@@ -48,7 +57,6 @@ public class ChannelResource {
     private final Outbox outbox;
     private final StoredJson json;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
 
     ChannelResource(
@@ -61,7 +69,6 @@ public class ChannelResource {
             Outbox outbox,
             StoredJson json,
             Paging paging,
-            Bodies bodies,
             Idempotency idempotency) {
         this.request = request;
         this.tenancy = tenancy;
@@ -72,21 +79,34 @@ public class ChannelResource {
         this.outbox = outbox;
         this.json = json;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
     }
 
     /** A channel as it is shown. {@code secret} is set only in the answer that made it. */
+    @Schema
     public record NotificationChannel(
-            String id,
-            String organizationId,
-            String name,
+            @Doc(id = "chan") String id,
+            @Doc(id = "org") String organizationId,
+            @Doc(schema = "Slug") String name,
+
+            @Doc(values = {"email", "webhook", "slack", "pagerduty"})
             String type,
-            String email,
+
+            @Nullable String email,
+
+            @Nullable
+            @Doc("Without its path for a caller who lacks accounts:write in the organisation. Null for "
+                    + "email and slack.")
             String url,
+
             boolean enabled,
+
+            @Doc("False while an e-mail address is neither a member's nor confirmed.")
             boolean confirmed,
+
+            @Nullable @Doc("A webhook's signing secret, only in the answer that made it.")
             String secret,
+
             Instant createdAt,
             Instant updatedAt,
             String etag)
@@ -98,15 +118,33 @@ public class ChannelResource {
     }
 
     /** A new channel. */
+    @Schema(input = true)
     public record NotificationChannelCreate(
-            @NotNull(message = "a name is needed") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
+            @Doc(schema = "Slug")
+            @NotNull(message = "a name is needed")
+            @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
             String name,
 
+            @Doc(
+                    values = {"email", "webhook", "slack", "pagerduty"},
+                    required = true)
             String type,
-            String email,
+
+            @Doc("For the type email.") String email,
+
+            @Doc(
+                    value = "For the type webhook: https, on a public address. For pagerduty: the integration's URL, "
+                            + "such as https://events.pagerduty.com/v2/enqueue.",
+                    maxLength = 2000)
             String url,
+
+            @Doc(value = "For the type slack: the URL of an incoming webhook. It is never returned.", maxLength = 2000)
             String slackUrl,
+
+            @Doc("For the type pagerduty: the key of an Events API v2 integration. It is never returned, "
+                    + "and a new url needs it again.")
             String routingKey,
+
             Boolean enabled)
             implements Destinations.Form {
         @Override
@@ -116,15 +154,27 @@ public class ChannelResource {
     }
 
     /** What may be changed. */
+    @Schema(input = true)
     public record NotificationChannelPatch(
-            @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
+            @Doc(schema = "Slug") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
             String name,
 
-            String email,
+            @Doc("For the type email.") String email,
+
+            @Doc(
+                    value = "For the type webhook: https, on a public address. For pagerduty: the integration's URL, "
+                            + "such as https://events.pagerduty.com/v2/enqueue.",
+                    maxLength = 2000)
             String url,
+
+            @Doc(value = "For the type slack: the URL of an incoming webhook. It is never returned.", maxLength = 2000)
             String slackUrl,
+
+            @Doc("For the type pagerduty: the key of an Events API v2 integration. It is never returned, "
+                    + "and a new url needs it again.")
             String routingKey,
-            Boolean enabled)
+
+            @Nullable Boolean enabled)
             implements Destinations.Form {
         @Override
         public String toString() {
@@ -133,25 +183,38 @@ public class ChannelResource {
     }
 
     /** The code from the confirmation mail. */
+    @Schema(input = true)
     public record ChannelConfirmation(
             @NotNull(message = "the code is needed") String code) {}
 
     /** A notice on its way to one channel. */
+    @Schema
     public record AlertDelivery(
+            @Doc(value = "A webhook's `webhook-id`.", id = "msg")
             String id,
+
+            @Doc(values = {"alert.firing", "alert.resolved", "test"})
             String event,
+
             String subject,
-            String alertId,
+            @Nullable String alertId,
+
+            @Doc(values = {"pending", "delivered", "failed", "dropped"})
             String state,
+
             int attempts,
+
+            @Nullable @Doc("The HTTP status of the last attempt.")
             Integer status,
-            String error,
+
+            @Nullable String error,
             Instant createdAt,
-            Instant nextAttemptAt,
-            Instant finishedAt) {}
+            @Nullable Instant nextAttemptAt,
+            @Nullable Instant finishedAt) {}
 
     @GET
     @Requires(value = Permission.STREAMS_READ, somewhere = true)
+    @Endpoint(id = "listNotificationChannels", summary = "List notification channels")
     public Paging.Page<NotificationChannel> list(@PathParam("org") String org, @Context UriInfo uri) {
         Window window = paging.window(uri);
         return within(
@@ -166,51 +229,64 @@ public class ChannelResource {
     @POST
     @Requires(Permission.ACCOUNTS_WRITE)
     @Consumes("application/json")
-    public Response create(@PathParam("org") String org, byte[] body) {
-        NotificationChannelCreate form = bodies.read(body, NotificationChannelCreate.class);
+    @Endpoint(
+            id = "createNotificationChannel",
+            summary = "Create a notification channel",
+            description = "A webhook needs an Idempotency-Key, and only the first answer has its secret. An e-mail "
+                    + "address that belongs to no member gets a code to confirm it.",
+            parameters = "IdemKey")
+    @Returns(status = 201)
+    public RestResponse<NotificationChannel> create(
+            @PathParam("org") String org, Body<NotificationChannelCreate> body) {
+        NotificationChannelCreate form = body.read();
         ChannelEntity.Type type = Codes.parse(ChannelEntity.Type.class, "type", form.type());
-        Supplier<Idempotency.Answer> work = () -> {
+        Supplier<Idempotency.Answer<NotificationChannel>> work = () -> {
             Destinations.Destination target = destinations.ofNew(type, form);
             return change(
                     org,
                     scope -> channels.create(scope, form.name(), type, target, !Boolean.FALSE.equals(form.enabled())),
                     201);
         };
-        return type == ChannelEntity.Type.WEBHOOK ? idempotency.onceRequired(body, work) : idempotency.once(body, work);
+        return type == ChannelEntity.Type.WEBHOOK
+                ? idempotency.onceRequired(body.bytes(), work)
+                : idempotency.once(body.bytes(), work);
     }
 
     @GET
     @Requires(value = Permission.STREAMS_READ, somewhere = true)
     @Path("/{channel}")
-    public Response get(@PathParam("org") String org, @PathParam("channel") String id) {
-        return Etags.answer(within(org, scope -> view(scope, rows.get(scope, id), null)));
+    @Endpoint(id = "getNotificationChannel", summary = "Read a notification channel")
+    public RestResponse<NotificationChannel> get(@PathParam("org") String org, @PathParam("channel") String id) {
+        return Etags.ok(within(org, scope -> view(scope, rows.get(scope, id), null)));
     }
 
     @PATCH
     @Requires(Permission.ACCOUNTS_WRITE)
     @Path("/{channel}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(
+    @Endpoint(id = "updateNotificationChannel", summary = "Change a notification channel")
+    public RestResponse<NotificationChannel> update(
             @PathParam("org") String org,
             @PathParam("channel") String id,
             @HeaderParam("If-Match") String ifMatch,
-            byte[] body) {
-        NotificationChannelPatch patch = bodies.read(body, NotificationChannelPatch.class);
-        Boolean enabled = bodies.object(body).path("enabled").isNull() ? Boolean.TRUE : patch.enabled();
+            Body<NotificationChannelPatch> body) {
+        NotificationChannelPatch patch = body.read();
+        Boolean enabled = body.object().path("enabled").isNull() ? Boolean.TRUE : patch.enabled();
         Destinations.Destination target = destinations.ofChanged(within(org, scope -> rows.get(scope, id)), patch);
-        Idempotency.Answer answer = change(
+        Idempotency.Answer<NotificationChannel> answer = change(
                 org, scope -> channels.update(scope, locked(scope, id, ifMatch), patch.name(), target, enabled), 200);
-        return Response.ok(answer.entity()).header("ETag", answer.etag()).build();
+        return ResponseBuilder.ok(answer.entity()).header("ETag", answer.etag()).build();
     }
 
     @DELETE
     @Requires(Permission.ACCOUNTS_WRITE)
     @Path("/{channel}")
-    public Response delete(
+    @Endpoint(id = "deleteNotificationChannel", summary = "Delete a channel that no rule uses")
+    public RestResponse<Void> delete(
             @PathParam("org") String org, @PathParam("channel") String id, @HeaderParam("If-Match") String ifMatch) {
         return within(org, scope -> {
             channels.delete(scope, locked(scope, id, ifMatch));
-            return Response.noContent().build();
+            return RestResponse.noContent();
         });
     }
 
@@ -218,29 +294,46 @@ public class ChannelResource {
     @Requires(Permission.ACCOUNTS_WRITE)
     @Path("/{channel}/actions/rotate")
     @Consumes("application/json")
-    public Response rotate(@PathParam("org") String org, @PathParam("channel") String id, byte[] body) {
-        bodies.nothing(body);
+    @Endpoint(
+            id = "rotateNotificationChannel",
+            summary = "Replace a webhook's secret",
+            description = "The old secret signs nothing from now on.")
+    @Param(
+            name = "Idempotency-Key",
+            in = "header",
+            doc = @Doc(value = "Required. Only the first answer has the secret.", maxLength = 255))
+    public RestResponse<NotificationChannel> rotate(
+            @PathParam("org") String org, @PathParam("channel") String id, Body<Void> body) {
+        body.requireEmpty();
         return idempotency.onceRequired(
-                body, () -> change(org, scope -> channels.rotateSecret(scope, locked(scope, id, null)), 200));
+                body.bytes(), () -> change(org, scope -> channels.rotateSecret(scope, locked(scope, id, null)), 200));
     }
 
     @POST
     @Requires(Permission.ACCOUNTS_WRITE)
     @Path("/{channel}/actions/send-code")
     @Consumes("application/json")
-    public Response sendCode(@PathParam("org") String org, @PathParam("channel") String id, byte[] body) {
-        bodies.nothing(body);
+    @Endpoint(id = "sendNotificationChannelCode", summary = "Mail a new confirmation code")
+    @Param(
+            name = "Idempotency-Key",
+            in = "header",
+            doc = @Doc(value = "A repeat with the same key sends no second mail.", maxLength = 255))
+    public RestResponse<NotificationChannel> sendCode(
+            @PathParam("org") String org, @PathParam("channel") String id, Body<Void> body) {
+        body.requireEmpty();
         return idempotency.once(
-                body, () -> change(org, scope -> channels.sendCode(scope, locked(scope, id, null)), 200));
+                body.bytes(), () -> change(org, scope -> channels.sendCode(scope, locked(scope, id, null)), 200));
     }
 
     @POST
     @Requires(Permission.ACCOUNTS_WRITE)
     @Path("/{channel}/actions/confirm")
     @Consumes("application/json")
-    public Response confirm(@PathParam("org") String org, @PathParam("channel") String id, byte[] body) {
-        String code = bodies.read(body, ChannelConfirmation.class).code();
-        return Etags.answer(within(org, scope -> {
+    @Endpoint(id = "confirmNotificationChannel", summary = "Confirm an e-mail address with its code")
+    public RestResponse<NotificationChannel> confirm(
+            @PathParam("org") String org, @PathParam("channel") String id, Body<ChannelConfirmation> body) {
+        String code = body.read().code();
+        return Etags.ok(within(org, scope -> {
             ChannelEntity row = locked(scope, id, null);
             channels.confirm(scope, row, code);
             return view(scope, row, null);
@@ -251,15 +344,22 @@ public class ChannelResource {
     @Requires(Permission.ACCOUNTS_WRITE)
     @Path("/{channel}/actions/test")
     @Consumes("application/json")
-    public Response test(@PathParam("org") String org, @PathParam("channel") String id, byte[] body) {
-        bodies.nothing(body);
+    @Endpoint(
+            id = "testNotificationChannel",
+            summary = "Send a test notice",
+            description = "It is tried once. The channel's deliveries show the result.",
+            parameters = "IdemKey")
+    @Returns(status = 202)
+    public RestResponse<AlertDelivery> test(
+            @PathParam("org") String org, @PathParam("channel") String id, Body<Void> body) {
+        body.requireEmpty();
         return idempotency.once(
-                body,
+                body.bytes(),
                 () -> within(org, scope -> {
                     ChannelEntity row = locked(scope, id, null);
                     AlertDelivery queued = view(outbox.test(row));
                     channels.record(scope, "tested", row);
-                    return idempotency.settle(new Idempotency.Answer(202, queued, queued, null, null));
+                    return idempotency.settle(new Idempotency.Answer<>(202, queued, queued, null, null));
                 }));
     }
 
@@ -267,6 +367,7 @@ public class ChannelResource {
     @GET
     @Requires(Permission.STREAMS_READ)
     @Path("/{channel}/deliveries")
+    @Endpoint(id = "listAlertDeliveries", summary = "List a channel's deliveries, newest first")
     public Paging.Page<AlertDelivery> deliveries(
             @PathParam("org") String org, @PathParam("channel") String id, @Context UriInfo uri) {
         Window window = paging.window(uri);
@@ -279,15 +380,16 @@ public class ChannelResource {
                         this::view));
     }
 
-    private Idempotency.Answer change(String org, Function<Scope, Channels.Changed> work, int status) {
-        record Done(Channels.Changed changed, Idempotency.Answer answer) {}
+    private Idempotency.Answer<NotificationChannel> change(
+            String org, Function<Scope, Channels.Changed> work, int status) {
+        record Done(Channels.Changed changed, Idempotency.Answer<NotificationChannel> answer) {}
         Done done = within(org, scope -> {
             Channels.Changed changed = work.apply(scope);
             NotificationChannel stored = view(scope, changed.row(), null);
             String location = status == 201 ? Channels.path(org) + stored.id() : null;
             return new Done(
                     changed,
-                    idempotency.settle(new Idempotency.Answer(
+                    idempotency.settle(new Idempotency.Answer<>(
                             status, view(scope, changed.row(), changed.secret()), stored, stored.etag(), location)));
         });
         channels.mail(done.changed(), request.principal());

@@ -6,16 +6,19 @@ import io.penstock.controlplane.monitoring.advisor.Codes;
 import io.penstock.controlplane.monitoring.advisor.FindingKind;
 import io.penstock.controlplane.monitoring.advisor.StoredJson;
 import io.penstock.controlplane.monitoring.history.Samples;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.platform.web.Names;
@@ -25,7 +28,11 @@ import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.controlplane.tenants.account.AccountEntity;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Size;
@@ -39,7 +46,6 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
@@ -52,9 +58,11 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** An account's alert rules. */
 @Path("/v1")
+@Tag("alerts")
 @Produces("application/json")
 @RunOnVirtualThread
 public class RuleResource {
@@ -120,39 +128,80 @@ public class RuleResource {
     }
 
     /** A rule as it is shown. */
+    @Schema
     public record AlertRule(
-            String id,
+            @Doc(id = "rule") String id,
             String accountId,
-            String name,
+            @Doc(schema = "Slug") String name,
             boolean enabled,
+
+            @Doc(
+                    value = "For a rule without a metric. Empty means every warning and critical finding.",
+                    schema = "FindingKind")
             List<String> findings,
+
+            @Nullable @Doc(value = "Null for a rule on findings.", schema = "AlertMetric")
             String metric,
+
+            @Nullable @Doc("Only this stream and its consumers.")
             String stream,
+
+            @Nullable @Doc("Only consumers of this name. Without it, a threshold covers durable consumers.")
             String consumer,
-            String operator,
-            Long threshold,
+
+            @Doc(values = {"above", "below"}) String operator,
+            @Nullable @Doc("In the metric's unit.") Long threshold,
+
+            @Nullable @Doc("A share of the metric's limit, in place of threshold.")
             Integer thresholdPercent,
+
+            @Doc("How long the condition must hold before the rule fires. At most 168h.")
             String duration,
-            List<String> channelIds,
+
+            @Doc(maxItems = 5) List<String> channelIds,
+
+            @Doc("Why the rule cannot fire in the account as it is now. Empty also when the broker could "
+                    + "not tell.")
             List<String> warnings,
+
             Instant createdAt,
             Instant updatedAt,
             String etag)
             implements Shown {}
 
     /** A rule's fields. The numbers are decimals so that a fraction is refused and not cut off. */
+    @Schema(input = true)
     public record AlertRuleCreate(
-            @NotNull(message = "a name is needed") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
+            @Doc(schema = "Slug")
+            @NotNull(message = "a name is needed")
+            @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
             String name,
 
             Boolean enabled,
+
+            @Doc(
+                    value = "For a rule without a metric. Empty means every warning and critical finding.",
+                    schema = "FindingKind")
             List<String> findings,
+
+            @Nullable @Doc(value = "Null for a rule on findings.", schema = "AlertMetric")
             String metric,
+
+            @Nullable @Doc("Only this stream and its consumers.")
             String stream,
+
+            @Nullable @Doc("Only consumers of this name. Without it, a threshold covers durable consumers.")
             String consumer,
-            String operator,
+
+            @Doc(values = {"above", "below"}) String operator,
+
+            @Nullable @Doc(value = "In the metric's unit.", type = "integer")
             BigDecimal threshold,
+
+            @Nullable @Doc(value = "A share of the metric's limit, in place of threshold.", type = "integer")
             BigDecimal thresholdPercent,
+
+            @Doc("How long the condition must hold before the rule fires. At most 168h.")
             String duration,
 
             @Size(max = MAX_CHANNELS, message = "at most " + MAX_CHANNELS + " channels")
@@ -161,6 +210,7 @@ public class RuleResource {
     @GET
     @Requires(Permission.STREAMS_READ)
     @Path("/accounts/{account}/alert-rules")
+    @Endpoint(id = "listAlertRules", summary = "List alert rules")
     public Paging.Page<AlertRule> list(@PathParam("account") String account, @Context UriInfo uri) {
         Window window = paging.window(uri);
         List<RuleEntity> found = access.require(
@@ -176,12 +226,14 @@ public class RuleResource {
     @Requires(Permission.STREAMS_WRITE)
     @Path("/accounts/{account}/alert-rules")
     @Consumes("application/json")
-    public Response create(@PathParam("account") String account, byte[] body) {
-        AlertRuleCreate form = bodies.read(body, AlertRuleCreate.class);
+    @Endpoint(id = "createAlertRule", summary = "Create an alert rule", parameters = "IdemKey")
+    @Returns(status = 201)
+    public RestResponse<AlertRule> create(@PathParam("account") String account, Body<AlertRuleCreate> body) {
+        AlertRuleCreate form = body.read();
         Function<Condition, List<String>> warned = warnings.about(
                 access.require(account, Permission.STREAMS_WRITE).orgId(), account, List.of(RuleForms.condition(form)));
         return idempotency.once(
-                body,
+                body.bytes(),
                 () -> change(account, (scope, _) -> {
                     if (rows.countLiving(scope.orgId()) >= limits.rules()) {
                         throw ProblemException.of(
@@ -205,7 +257,8 @@ public class RuleResource {
     @GET
     @Requires(Permission.STREAMS_READ)
     @Path("/alert-rules/{rule}")
-    public Response get(@PathParam("rule") String id) {
+    @Endpoint(id = "getAlertRule", summary = "Read an alert rule")
+    public RestResponse<AlertRule> get(@PathParam("rule") String id) {
         return answer(access.require(accountOf(id), Permission.STREAMS_READ, (scope, _) -> rows.get(scope, id)));
     }
 
@@ -213,8 +266,12 @@ public class RuleResource {
     @Requires(Permission.STREAMS_WRITE)
     @Path("/alert-rules/{rule}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(@PathParam("rule") String id, @HeaderParam("If-Match") String ifMatch, byte[] body) {
-        ObjectNode patch = bodies.object(body);
+    @Endpoint(id = "updateAlertRule", summary = "Change an alert rule")
+    public RestResponse<AlertRule> update(
+            @PathParam("rule") String id,
+            @HeaderParam("If-Match") String ifMatch,
+            @Doc(schema = "AlertRulePatch") Body<ObjectNode> body) {
+        ObjectNode patch = body.object();
         return answer(change(accountOf(id), (scope, owner) -> {
             RuleEntity row = rows.get(scope, id);
             Etags.check(ifMatch, Etags.ofVersion(row.version));
@@ -237,7 +294,8 @@ public class RuleResource {
     @DELETE
     @Requires(Permission.STREAMS_WRITE)
     @Path("/alert-rules/{rule}")
-    public Response delete(@PathParam("rule") String id, @HeaderParam("If-Match") String ifMatch) {
+    @Endpoint(id = "deleteAlertRule", summary = "Delete an alert rule and close its alerts")
+    public RestResponse<Void> delete(@PathParam("rule") String id, @HeaderParam("If-Match") String ifMatch) {
         return change(accountOf(id), (scope, owner) -> {
             RuleEntity row = rows.get(scope, id);
             Etags.check(ifMatch, Etags.ofVersion(row.version));
@@ -245,7 +303,7 @@ public class RuleResource {
             rows.delete(row);
             locator.remove(id);
             record(scope, "deleted", row);
-            return Response.noContent().build();
+            return RestResponse.noContent();
         });
     }
 
@@ -283,8 +341,8 @@ public class RuleResource {
         audit.success(scope, "alert_rule." + verb, PATH + row.id, Map.of("name", row.name, "rule", fields(row)));
     }
 
-    private Response answer(RuleEntity row) {
-        return Etags.answer(view(row, warnings.about(row.orgId, row.accountId, List.of(condition(row)))));
+    private RestResponse<AlertRule> answer(RuleEntity row) {
+        return Etags.ok(view(row, warnings.about(row.orgId, row.accountId, List.of(condition(row)))));
     }
 
     private Condition condition(RuleEntity row) {

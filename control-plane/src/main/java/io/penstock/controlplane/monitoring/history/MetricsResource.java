@@ -1,6 +1,10 @@
 package io.penstock.controlplane.monitoring.history;
 
 import io.penstock.controlplane.activity.sample.SeriesKey;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.StreamAccess;
@@ -21,6 +25,7 @@ import java.util.Map;
 
 /** The history of an account, a stream or a consumer. That of a deleted stream or consumer stays readable. */
 @Path("/v1/accounts/{account}/metrics")
+@Tag("history")
 @Produces("application/json")
 @RunOnVirtualThread
 public class MetricsResource {
@@ -30,15 +35,30 @@ public class MetricsResource {
     private final Clock clock;
 
     /** Values are stored with single precision, and more digits would be noise. */
-    public record MetricLine(List<Float> mean, List<Float> peak) {}
+    @Schema(description = "One value for each step; null is a gap. Rates are per second.")
+    public record MetricLine(
+            @Doc(schema = "MetricValue") List<Float> mean,
 
-    public record SeriesBound(long used, int limit, boolean reached) {}
+            @Doc(value = "The highest sample.", schema = "MetricValue")
+            List<Float> peak) {}
 
+    @Schema
+    public record SeriesBound(
+            long used,
+            int limit,
+
+            @Doc("Further ones get no history until a place is free.")
+            boolean reached) {}
+
+    @Schema
     public record MetricHistory(
-            Instant from,
-            Instant to,
+            @Doc("The start of the first step.") Instant from,
+            @Doc("The end of the last step.") Instant to,
+
+            @Doc("60 within the last 6 hours, 600 within 3 days, else 3600.")
             int stepSeconds,
-            boolean recorded,
+
+            @Doc("Whether it has a series.") boolean recorded,
             Map<String, MetricLine> metrics,
             SeriesBound streamSeries,
             SeriesBound consumerSeries) {}
@@ -52,6 +72,12 @@ public class MetricsResource {
 
     @GET
     @Requires(Permission.ACCOUNTS_READ)
+    @Endpoint(
+            id = "getAccountMetrics",
+            summary = "Read the history of an account",
+            description = "Metrics: `messages_in`, `messages_out`, `bytes_in`, `bytes_out`, `redeliveries`, "
+                    + "`connections`, `storage_bytes`, `memory_bytes`, `lag_messages`, `lag_seconds`.",
+            parameters = {"MetricsRange", "MetricsFrom", "MetricsTo"})
     public MetricHistory account(@PathParam("account") String account, @Context UriInfo uri) {
         return read(account, SeriesKey.ACCOUNT, Permission.ACCOUNTS_READ, uri);
     }
@@ -59,6 +85,12 @@ public class MetricsResource {
     @GET
     @Path("/streams/{stream}")
     @Requires(Permission.STREAMS_READ)
+    @Endpoint(
+            id = "getStreamMetrics",
+            summary = "Read the history of a stream",
+            description = "Metrics: `messages_in`, `messages_out`, `redeliveries`, `storage_bytes`, `messages`, "
+                    + "`consumers`, `lag_messages`, `lag_seconds`.",
+            parameters = {"MetricsRange", "MetricsFrom", "MetricsTo"})
     public MetricHistory stream(
             @PathParam("account") String account, @PathParam("stream") String stream, @Context UriInfo uri) {
         return read(account, SeriesKey.of(StreamAccess.checked(stream)), Permission.STREAMS_READ, uri);
@@ -67,6 +99,12 @@ public class MetricsResource {
     @GET
     @Path("/streams/{stream}/consumers/{consumer}")
     @Requires(Permission.CONSUMERS_READ)
+    @Endpoint(
+            id = "getConsumerMetrics",
+            summary = "Read the history of a durable consumer",
+            description = "Metrics: `messages_out`, `acks`, `redeliveries`, `lag_messages`, `lag_seconds`, "
+                    + "`ack_pending`, `waiting_pulls`.",
+            parameters = {"MetricsRange", "MetricsFrom", "MetricsTo"})
     public MetricHistory consumer(
             @PathParam("account") String account,
             @PathParam("stream") String stream,

@@ -1,5 +1,8 @@
 package io.penstock.controlplane.monitoring.history;
 
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
@@ -19,6 +22,7 @@ import java.util.Optional;
 
 /** The latest samples of a project's accounts, for the tenant's Prometheus. A scrape asks nothing of the broker. */
 @Path("/v1/projects/{project}/openmetrics")
+@Tag("history")
 @RunOnVirtualThread
 public class OpenMetricsResource {
     private final RequestInfo request;
@@ -50,6 +54,11 @@ public class OpenMetricsResource {
 
     @GET
     @Requires(Permission.ACCOUNTS_READ)
+    @Endpoint(
+            id = "scrapeProject",
+            summary = "Read the latest samples of a project as OpenMetrics",
+            description = "Streams are included with `streams:read`, and consumers with `consumers:read`.")
+    @Returns(media = "application/openmetrics-text")
     public Response scrape(@PathParam("project") String project) {
         Scraped scraped = tenancy.onResource(request.principal(), project, scope -> {
             projects.get(scope, project);

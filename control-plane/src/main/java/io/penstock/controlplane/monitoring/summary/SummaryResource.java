@@ -5,6 +5,10 @@ import io.penstock.controlplane.activity.sample.Health;
 import io.penstock.controlplane.activity.sample.Snapshot;
 import io.penstock.controlplane.activity.sample.StreamSummary;
 import io.penstock.controlplane.monitoring.summary.StreamLists.View;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Window;
@@ -13,6 +17,7 @@ import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
@@ -30,6 +35,7 @@ import java.util.function.Predicate;
 
 /** An account's streams and consumers with their health. */
 @Path("/v1")
+@Tag("history")
 @Produces("application/json")
 @RunOnVirtualThread
 public class SummaryResource {
@@ -42,27 +48,57 @@ public class SummaryResource {
     private final Paging paging;
 
     /** Where the rows come from, and how many the account has. */
-    public record SampleInfo(Instant takenAt, boolean live, boolean complete, long streams, long consumers) {}
+    @Schema
+    public record SampleInfo(
+            Instant takenAt,
 
+            @Doc("Whether the broker was read for this call.")
+            boolean live,
+
+            @Doc("False when a bound cut a list, or a part could not be read.")
+            boolean complete,
+
+            @Doc("All that there are, listed or not, those of buckets included.")
+            long streams,
+
+            @Doc("All of the listed streams.") long consumers) {}
+
+    @Schema(description = "Rows of each view, whatever the filters.")
     public record StreamCounts(long streams, long needsLook, long workqueue, long noConsumer, long buckets) {}
 
     /** Sums over some streams; those without a leader add nothing. */
-    public record StreamTotals(String messages, long bytes, Double inRate, long withoutLeader) {}
+    @Schema(description = "Streams without a leader add nothing.")
+    public record StreamTotals(
+            @Doc(format = "uint64") String messages,
+            long bytes,
 
+            @Nullable @Doc("Messages stored, per second; null while unknown.")
+            Double inRate,
+
+            long withoutLeader) {}
+
+    @Schema(description = "Before `filter[health]` and `filter[text]`.")
     public record ConsumerCounts(long consumers, long needsLook, long held) {}
 
+    @Schema
     public record StreamSummaryPage(
             List<StreamSummary> data,
             Paging.Links page,
-            long total,
+            @Doc("Rows that match.") long total,
             StreamCounts counts,
             StreamTotals totals,
             SampleInfo sample) {}
 
+    @Schema
     public record ConsumerSummaryPage(
-            List<ConsumerSummary> data, Paging.Links page, long total, ConsumerCounts counts, SampleInfo sample) {}
+            List<ConsumerSummary> data,
+            Paging.Links page,
+            @Doc("Rows that match.") long total,
+            ConsumerCounts counts,
+            SampleInfo sample) {}
 
     /** The fields on consumers are null without the right to see consumers. */
+    @Schema
     public record AccountOverview(
             SampleInfo sample,
             StreamTotals totals,
@@ -71,8 +107,8 @@ public class SummaryResource {
             long streamsWithConsumers,
             List<StreamSummary> streamsWithProblems,
             long streamsWithProblemsCount,
-            List<ConsumerSummary> consumersNeedingLook,
-            Long consumersNeedingLookCount) {}
+            @Nullable @Doc("Null without `consumers:read`.") List<ConsumerSummary> consumersNeedingLook,
+            @Nullable Long consumersNeedingLookCount) {}
 
     SummaryResource(AccountAccess access, StreamAccess streams, CurrentState current, Paging paging) {
         this.access = access;
@@ -84,11 +120,49 @@ public class SummaryResource {
     @GET
     @Path("/accounts/{account}/stream-summaries")
     @Requires(Permission.STREAMS_READ)
+    @Endpoint(
+            id = "listStreamSummaries",
+            summary = "List streams with their health",
+            description = "An account with more than 256 streams or 256 consumers is answered from its latest "
+                    + "sample; see `sample`.",
+            parameters = {"PageSize", "PageAfter"})
     public StreamSummaryPage streams(
             @PathParam("account") String account,
-            @QueryParam("filter[view]") @DefaultValue("streams") String view,
-            @QueryParam("filter[text]") @DefaultValue("") String text,
-            @QueryParam("sort") @DefaultValue("health") String sort,
+            @QueryParam("filter[view]")
+                    @DefaultValue("streams")
+                    @Doc(
+                            value = "`streams` leaves out the streams of buckets.",
+                            values = {"streams", "needs_look", "workqueue", "no_consumer", "buckets", "all"},
+                            byDefault = "streams")
+                    String view,
+            @QueryParam("filter[text]") @DefaultValue("") @Doc("Part of the name or of a subject, in any case.")
+                    String text,
+            @QueryParam("sort")
+                    @DefaultValue("health")
+                    @Doc(
+                            value = "`health` puts trouble first. A leading `-` sorts in descending order.",
+                            values = {
+                                "health",
+                                "-health",
+                                "name",
+                                "-name",
+                                "messages",
+                                "-messages",
+                                "bytes",
+                                "-bytes",
+                                "in_rate",
+                                "-in_rate",
+                                "consumer_count",
+                                "-consumer_count",
+                                "lag_messages",
+                                "-lag_messages",
+                                "lag_seconds",
+                                "-lag_seconds",
+                                "last_time",
+                                "-last_time"
+                            },
+                            byDefault = "health")
+                    String sort,
             @Context UriInfo uri) {
         Window window = paging.window(uri);
         Predicate<StreamSummary> matches = StreamLists.matching(View.parse(view), text);
@@ -112,6 +186,10 @@ public class SummaryResource {
     @GET
     @Path("/accounts/{account}/stream-summaries/{stream}")
     @Requires(Permission.STREAMS_READ)
+    @Endpoint(
+            id = "getStreamSummary",
+            summary = "Show a stream with its health",
+            description = "The health includes that of its consumers.")
     public StreamSummary stream(@PathParam("account") String account, @PathParam("stream") String stream) {
         return ofStream(account, stream, Permission.STREAMS_READ)
                 .snapshot()
@@ -122,12 +200,51 @@ public class SummaryResource {
     @GET
     @Path("/accounts/{account}/consumers")
     @Requires(Permission.CONSUMERS_READ)
+    @Endpoint(
+            id = "listConsumerSummaries",
+            summary = "List the consumers of all streams with their lag and health",
+            description = "An account with more than 256 streams or 256 consumers is answered from its latest "
+                    + "sample; see `sample`.",
+            parameters = {"PageSize", "PageAfter"})
     public ConsumerSummaryPage consumers(
             @PathParam("account") String account,
-            @QueryParam("filter[stream]") String stream,
-            @QueryParam("filter[health]") String health,
-            @QueryParam("filter[text]") @DefaultValue("") String text,
-            @QueryParam("sort") @DefaultValue("health") String sort,
+            @QueryParam("filter[stream]") @Doc("Only those of this stream.") String stream,
+            @QueryParam("filter[health]")
+                    @Doc(
+                            value = "`needs_look` is `fault` or `watch`.",
+                            values = {"needs_look", "fault", "watch", "held", "steady"})
+                    String health,
+            @QueryParam("filter[text]")
+                    @DefaultValue("")
+                    @Doc("Part of the name, the stream or a filter subject, in any case.")
+                    String text,
+            @QueryParam("sort")
+                    @DefaultValue("health")
+                    @Doc(
+                            value = "`health` puts trouble first, then those furthest behind. A leading `-` sorts in "
+                                    + "descending order.",
+                            values = {
+                                "health",
+                                "-health",
+                                "name",
+                                "-name",
+                                "stream_name",
+                                "-stream_name",
+                                "lag_messages",
+                                "-lag_messages",
+                                "lag_seconds",
+                                "-lag_seconds",
+                                "num_ack_pending",
+                                "-num_ack_pending",
+                                "num_redelivered",
+                                "-num_redelivered",
+                                "out_rate",
+                                "-out_rate",
+                                "last_delivered_at",
+                                "-last_delivered_at"
+                            },
+                            byDefault = "health")
+                    String sort,
             @Context UriInfo uri) {
         Window window = paging.window(uri);
         Predicate<ConsumerSummary> matches = ConsumerLists.matching(health, text);
@@ -152,6 +269,11 @@ public class SummaryResource {
     @GET
     @Path("/accounts/{account}/overview")
     @Requires(Permission.STREAMS_READ)
+    @Endpoint(
+            id = "getAccountOverview",
+            summary = "Show what flows and what needs a look",
+            description = "Each list has at most 8 rows. An account with more than 256 streams or 256 consumers is "
+                    + "answered from its latest sample; see `sample`.")
     public AccountOverview overview(@PathParam("account") String account) {
         Scope scope = access.require(account, Permission.STREAMS_READ);
         CurrentState.Shown shown = current.ofAccount(scope.orgId(), account);

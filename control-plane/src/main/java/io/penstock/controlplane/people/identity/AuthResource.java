@@ -1,6 +1,10 @@
 package io.penstock.controlplane.people.identity;
 
 import io.penstock.controlplane.people.bootstrap.Bootstraps;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.web.Public;
 import io.penstock.controlplane.platform.web.RequestInfo;
@@ -16,9 +20,12 @@ import jakarta.ws.rs.core.NewCookie;
 import jakarta.ws.rs.core.Response;
 import java.net.URI;
 import java.util.regex.Pattern;
+import org.jboss.resteasy.reactive.RestResponse;
+import org.jboss.resteasy.reactive.RestResponse.ResponseBuilder;
 
 /** The browser's way in and out. The code flow itself happens before a request gets here. */
 @Path("/auth")
+@Tag("session")
 @RunOnVirtualThread
 public class AuthResource {
     /** Characters that browsers leave unescaped and {@link URI} refuses. */
@@ -50,7 +57,10 @@ public class AuthResource {
     }
 
     /** Where the browser goes after sign-out. */
-    public record LogoutResult(String redirect) {}
+    @Schema
+    public record LogoutResult(
+            @Doc(value = "Where to send the browser now.", examples = "/")
+            String redirect) {}
 
     @GET
     @Self(sso = true, beforeSecondFactor = true)
@@ -78,12 +88,15 @@ public class AuthResource {
     @Self(sso = true, beforeSecondFactor = true)
     @Path("/logout")
     @Produces("application/json")
-    public Response logout(@CookieParam(COOKIE) String session) {
+    @Endpoint(id = "logout", summary = "Sign out here and at the identity provider")
+    public RestResponse<LogoutResult> logout(@CookieParam(COOKIE) String session) {
         if (session != null) {
             identities.refreshToken().ifPresent(provider::end);
             sessions.end(session);
         }
-        return Response.ok(new LogoutResult("/signed-out")).cookie(noCookie()).build();
+        return ResponseBuilder.ok(new LogoutResult("/signed-out"))
+                .cookie(noCookie())
+                .build();
     }
 
     /** Takes the session's cookie from the browser. */

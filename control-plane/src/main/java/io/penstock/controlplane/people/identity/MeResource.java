@@ -3,15 +3,20 @@ package io.penstock.controlplane.people.identity;
 import io.penstock.controlplane.people.bootstrap.BootstrapView;
 import io.penstock.controlplane.people.bootstrap.Bootstraps;
 import io.penstock.controlplane.people.secondfactor.SecondFactors;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.SignIn;
-import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Self;
 import io.penstock.controlplane.tenants.org.Organizations;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.CookieParam;
@@ -19,12 +24,14 @@ import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.core.Response;
 import java.util.List;
 import java.util.Locale;
+import org.jboss.resteasy.reactive.RestResponse;
+import org.jboss.resteasy.reactive.RestResponse.ResponseBuilder;
 
 /** Who is signed in. */
 @Path("/v1/me")
+@Tag("session")
 @Produces("application/json")
 @RunOnVirtualThread
 public class MeResource {
@@ -35,7 +42,6 @@ public class MeResource {
     private final Csrf csrf;
     private final Persons persons;
     private final Sessions sessions;
-    private final Bodies bodies;
     private final SecondFactors factors;
 
     MeResource(
@@ -46,7 +52,6 @@ public class MeResource {
             Csrf csrf,
             Persons persons,
             Sessions sessions,
-            Bodies bodies,
             SecondFactors factors) {
         this.request = request;
         this.identities = identities;
@@ -55,35 +60,58 @@ public class MeResource {
         this.csrf = csrf;
         this.persons = persons;
         this.sessions = sessions;
-        this.bodies = bodies;
         this.factors = factors;
     }
 
     /** The person. */
-    public record MeUser(String id, String email, String name) {}
+    @Schema
+    public record MeUser(
+            @Doc(value = "The person.", id = "usrp") String id,
+            @Doc(format = "email") String email,
+            String name) {}
 
     /** What the first sign-in sets up. */
+    @Schema
     public record MeOnboarding(BootstrapView bootstrap) {}
 
     /** How the session was opened. */
-    public record MeSignIn(String ssoOrganizationId, String secondFactor, int recoveryCodesLeft) {}
+    @Schema
+    public record MeSignIn(
+            @Nullable
+            @Doc("Set if the session came through this organisation's provider. It then opens only that "
+                    + "organisation.")
+            String ssoOrganizationId,
+
+            @Doc(
+                    value = "`off`: no app is set up. `pending`: this session must give a code before any other call."
+                            + " `verified`: it has.",
+                    values = {"off", "pending", "verified"})
+            String secondFactor,
+
+            int recoveryCodesLeft) {}
 
     /** The answer. */
+    @Schema
     public record Me(
             MeUser user,
             List<Organizations.Membership> organizations,
+
+            @Doc("To be sent back as X-CSRF-Token on each call that changes something.")
             String csrfToken,
+
             MeOnboarding onboarding,
-            boolean staff,
+            @Doc("Whether the session may use `/v1/staff`.") boolean staff,
             MeSignIn signIn) {}
 
     /** The confirmation. */
+    @Schema(input = true)
     public record MeDelete(
-            @NotNull(message = "write your own address to confirm")
+            @Doc("The own address, to confirm.") @NotNull(message = "write your own address to confirm")
             String email) {}
 
     @GET
     @Self(sso = true, beforeSecondFactor = true)
+    @Endpoint(id = "getMe", summary = "Who is signed in")
     public Me me() {
         Identities.Session session = identities.current();
         var who = session.principal();
@@ -111,8 +139,15 @@ public class MeResource {
     @Self
     @Path("/actions/delete")
     @Consumes("application/json")
-    public Response delete(@CookieParam(AuthResource.COOKIE) String session, byte[] body) {
-        MeDelete form = bodies.read(body, MeDelete.class);
+    @Endpoint(
+            id = "deleteMe",
+            summary = "Delete the own person",
+            description = "Memberships, roles and personal tokens end at once; 30 days later nothing is left. "
+                    + "Signing up again within that time brings the person back without them. 409 last_owner or"
+                    + " has_dependents while an organisation would be left without an owner, or with accounts "
+                    + "and nobody.")
+    public RestResponse<Void> delete(@CookieParam(AuthResource.COOKIE) String session, Body<MeDelete> body) {
+        MeDelete form = body.read();
         Principal who = identities.current().principal();
         if (!who.email().equalsIgnoreCase(form.email().strip())) {
             throw ProblemException.invalidField(
@@ -122,6 +157,6 @@ public class MeResource {
         if (session != null) {
             sessions.end(session);
         }
-        return Response.noContent().cookie(AuthResource.noCookie()).build();
+        return ResponseBuilder.<Void>noContent().cookie(AuthResource.noCookie()).build();
     }
 }

@@ -1,6 +1,10 @@
 package io.penstock.controlplane.people.identity;
 
-import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Self;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -15,11 +19,13 @@ import jakarta.ws.rs.CookieParam;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.core.Response;
 import java.util.Locale;
+import org.jboss.resteasy.reactive.RestResponse;
+import org.jboss.resteasy.reactive.RestResponse.ResponseBuilder;
 
 /** Changes the caller's name, address and password. */
 @Path("/v1/me")
+@Tag("session")
 @Produces("application/json")
 @Consumes("application/json")
 @RunOnVirtualThread
@@ -30,7 +36,6 @@ public class ProfileResource {
     private final Passwords passwords;
     private final EmailChanges emails;
     private final Sessions sessions;
-    private final Bodies bodies;
 
     ProfileResource(
             RequestInfo request,
@@ -38,18 +43,17 @@ public class ProfileResource {
             Users users,
             Passwords passwords,
             EmailChanges emails,
-            Sessions sessions,
-            Bodies bodies) {
+            Sessions sessions) {
         this.request = request;
         this.directory = directory;
         this.users = users;
         this.passwords = passwords;
         this.emails = emails;
         this.sessions = sessions;
-        this.bodies = bodies;
     }
 
     /** The name that other members see. */
+    @Schema(input = true)
     public record NameChange(
             @NotBlank(message = "a name is needed")
             @Size(max = 100, message = "at most 100 characters")
@@ -63,21 +67,30 @@ public class ProfileResource {
     }
 
     /** The present password and the new one. */
+    @Schema(input = true)
     public record PasswordChange(
-            @NotEmpty(message = "your password is needed") @Size(max = 128, message = "at most 128 characters")
+            @Doc(writeOnly = true, required = true)
+            @NotEmpty(message = "your password is needed")
+            @Size(max = 128, message = "at most 128 characters")
             String currentPassword,
 
-            @NotNull(message = "a password is needed") @Size(min = 12, max = 128, message = "12 to 128 characters")
+            @Doc(writeOnly = true)
+            @NotNull(message = "a password is needed")
+            @Size(min = 12, max = 128, message = "12 to 128 characters")
             String password) {}
 
     /** The address to mail a code to. */
+    @Schema(input = true)
     public record EmailChange(
+            @Doc(format = "email", required = true)
             @NotEmpty(message = "an e-mail address is needed")
             @Email(message = "this is not an e-mail address")
             @Size(max = 254, message = "at most 254 characters")
             String email,
 
-            @NotEmpty(message = "your password is needed") @Size(max = 128, message = "at most 128 characters")
+            @Doc(writeOnly = true, required = true)
+            @NotEmpty(message = "your password is needed")
+            @Size(max = 128, message = "at most 128 characters")
             String currentPassword) {
         public EmailChange {
             email = normalised(email);
@@ -85,13 +98,17 @@ public class ProfileResource {
     }
 
     /** The password is asked again, so that a reset stops a change that somebody else began. */
+    @Schema(input = true)
     public record EmailConfirm(
+            @Doc(format = "email", required = true)
             @NotEmpty(message = "an e-mail address is needed")
             @Email(message = "this is not an e-mail address")
             @Size(max = 254, message = "at most 254 characters")
             String email,
 
-            @NotEmpty(message = "your password is needed") @Size(max = 128, message = "at most 128 characters")
+            @Doc(writeOnly = true, required = true)
+            @NotEmpty(message = "your password is needed")
+            @Size(max = 128, message = "at most 128 characters")
             String currentPassword,
 
             @NotBlank(message = "the code of the mail is needed") @Size(max = 64, message = "at most 64 characters")
@@ -104,44 +121,60 @@ public class ProfileResource {
     @POST
     @Self
     @Path("/actions/change-name")
-    public Response changeName(byte[] body) {
-        String name = bodies.read(body, NameChange.class).name();
+    @Endpoint(id = "changeName", summary = "Change your name", description = "Members of your organisations see it.")
+    public RestResponse<Void> changeName(Body<NameChange> body) {
+        String name = body.read().name();
         // If the second step fails, the next ID token brings the name.
         directory.rename(request.principal().sub(), name);
         users.rename(request.principal(), name);
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     @POST
     @Self
     @Path("/actions/change-password")
-    public Response changePassword(@CookieParam(AuthResource.COOKIE) String session, byte[] body) {
-        PasswordChange form = bodies.read(body, PasswordChange.class);
+    @Endpoint(
+            id = "changePassword",
+            summary = "Change your password",
+            description = "Ends this session at once and the others within 5 minutes, and removes the links to "
+                    + "single sign-on. API tokens stay.")
+    public RestResponse<Void> changePassword(
+            @CookieParam(AuthResource.COOKIE) String session, Body<PasswordChange> body) {
+        PasswordChange form = body.read();
         passwords.change(request.principal(), form.currentPassword(), form.password());
         if (session != null) {
             sessions.end(session);
         }
-        return Response.noContent().cookie(AuthResource.noCookie()).build();
+        return ResponseBuilder.<Void>noContent().cookie(AuthResource.noCookie()).build();
     }
 
     @POST
     @Self
     @Path("/actions/change-email")
-    public Response changeEmail(byte[] body) {
-        EmailChange form = bodies.read(body, EmailChange.class);
+    @Endpoint(
+            id = "changeEmail",
+            summary = "Mail a code to your new address",
+            description = "The code works for 30 minutes and 5 tries; you get 5 a day. An address that has a login "
+                    + "gets a mail without a code.")
+    public RestResponse<Void> changeEmail(Body<EmailChange> body) {
+        EmailChange form = body.read();
         passwords.require(request.principal(), form.currentPassword());
         emails.request(request.principal(), form.email());
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     @POST
     @Self
     @Path("/actions/confirm-email")
-    public Response confirmEmail(byte[] body) {
-        EmailConfirm form = bodies.read(body, EmailConfirm.class);
+    @Endpoint(
+            id = "confirmEmail",
+            summary = "Move your login to the new address",
+            description = "The former address is told. Sessions and API tokens stay.")
+    public RestResponse<Void> confirmEmail(Body<EmailConfirm> body) {
+        EmailConfirm form = body.read();
         passwords.require(request.principal(), form.currentPassword());
         emails.confirm(request.principal(), form.email(), form.code());
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     private static String normalised(String email) {

@@ -1,12 +1,14 @@
 package io.penstock.controlplane.people.secondfactor;
 
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.SignIn;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.PersistentMacs;
 import io.penstock.controlplane.platform.web.Secrets;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.inject.Singleton;
 import java.time.Clock;
 import java.time.Duration;
@@ -32,7 +34,10 @@ public class SecondFactors {
     private final Duration sessionLife;
 
     /** What an authenticator app needs. */
-    public record Secret(String secret, String uri) {}
+    @Schema(name = "SecondFactorSecret")
+    public record Secret(
+            @Doc("Base32.") String secret,
+            @Doc("An `otpauth://` address for a QR code.") String uri) {}
 
     SecondFactors(
             Tenancy tenancy,

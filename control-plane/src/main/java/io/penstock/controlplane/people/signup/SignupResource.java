@@ -1,10 +1,16 @@
 package io.penstock.controlplane.people.signup;
 
 import io.penstock.controlplane.people.identity.PasswordSignIn;
-import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Public;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.Email;
 import jakarta.validation.constraints.NotEmpty;
 import jakarta.validation.constraints.NotNull;
@@ -14,39 +20,43 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.core.Response;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import org.jboss.resteasy.reactive.RestResponse;
+import org.jboss.resteasy.reactive.RestResponse.ResponseBuilder;
 
 /** Sign-up. Answers are the same whether an address is known or not. */
 @Path("/v1/signup")
+@Tag("signup")
 @Produces("application/json")
 @RunOnVirtualThread
 public class SignupResource {
     private final Signups signups;
-    private final Bodies bodies;
     private final InvitedSignups invited;
     private final PasswordSignIn sessions;
     private final RequestInfo request;
 
-    SignupResource(
-            Signups signups, Bodies bodies, InvitedSignups invited, PasswordSignIn sessions, RequestInfo request) {
+    SignupResource(Signups signups, InvitedSignups invited, PasswordSignIn sessions, RequestInfo request) {
         this.signups = signups;
-        this.bodies = bodies;
         this.invited = invited;
         this.sessions = sessions;
         this.request = request;
     }
 
     /** The form. The password comes with the confirmation, from whoever has the mail. */
+    @Schema(
+            input = true,
+            description = "The password comes with the confirmation, from whoever has the mail.",
+            example = "{\"email\": \"ines@meridian-freight.example\", \"organization_name\": \"Meridian Freight\"}")
     public record SignupRequest(
+            @Doc(format = "email", required = true)
             @NotEmpty(message = "an e-mail address is needed")
             @Email(message = "this is not an e-mail address")
             @Size(max = 254, message = "at most 254 characters")
             String email,
 
-            @Size(min = 1, max = 80, message = "1 to 80 characters")
+            @Nullable @Doc("Default: the part before the @.") @Size(min = 1, max = 80, message = "1 to 80 characters")
             String organizationName) {
         public SignupRequest {
             email = email == null ? null : email.strip();
@@ -54,16 +64,30 @@ public class SignupResource {
     }
 
     /** What the browser learns. */
-    public record Signup(String signupId, String email, Instant resendAfter, Instant expiresAt) {}
+    @Schema(description = "Same answer whether the address is known or not.")
+    public record Signup(
+            @Doc(id = "sup") String signupId,
+            @Doc(format = "email") String email,
+            @Doc("Earliest time of the next resend.") Instant resendAfter,
+
+            @Doc("End of the link; the code ends 10 minutes after it was sent.")
+            Instant expiresAt) {}
 
     /** The six digits of the mail, and the password to sign in with. It goes to the identity provider and stays nowhere here. */
+    @Schema(input = true, example = "{\"code\": \"419072\"}")
     public record SignupVerifyRequest(
-            @NotNull(message = "the code is needed") @Size(min = 6, max = 16, message = "six digits")
+            @Doc("Six digits; spaces are ignored.")
+            @NotNull(message = "the code is needed")
+            @Size(min = 6, max = 16, message = "six digits")
             String code,
 
-            @NotNull(message = "a password is needed") @Size(min = 12, max = 128, message = "12 to 128 characters")
+            @Doc(value = "The password to sign in with. At least 12 characters.", format = "password")
+            @NotNull(message = "a password is needed")
+            @Size(min = 12, max = 128, message = "12 to 128 characters")
             String password,
 
+            @Doc("Also open a session: the answer sets its cookie, and `login_url` does not ask for the "
+                    + "password again.")
             Boolean signIn) {
         @Override
         public String toString() {
@@ -72,13 +96,20 @@ public class SignupResource {
     }
 
     /** The token of the mail's link, and the password to sign in with. */
+    @Schema(input = true)
     public record SignupVerifyLinkRequest(
-            @NotNull(message = "the token is needed") @Size(min = 20, max = 200, message = "take the whole link")
+            @Doc("The token of the mail's link.")
+            @NotNull(message = "the token is needed")
+            @Size(min = 20, max = 200, message = "take the whole link")
             String token,
 
-            @NotNull(message = "a password is needed") @Size(min = 12, max = 128, message = "12 to 128 characters")
+            @Doc(value = "The password to sign in with. At least 12 characters.", format = "password")
+            @NotNull(message = "a password is needed")
+            @Size(min = 12, max = 128, message = "12 to 128 characters")
             String password,
 
+            @Doc("Also open a session: the answer sets its cookie, and `login_url` does not ask for the "
+                    + "password again.")
             Boolean signIn) {
         @Override
         public String toString() {
@@ -87,13 +118,20 @@ public class SignupResource {
     }
 
     /** The token of an invitation's link, and the password of the person who has no login yet. */
+    @Schema(input = true)
     public record SignupByInvitationRequest(
-            @NotNull(message = "the token is needed") @Size(min = 20, max = 100, message = "take the whole link")
+            @Doc("The token of the invitation's link.")
+            @NotNull(message = "the token is needed")
+            @Size(min = 20, max = 100, message = "take the whole link")
             String token,
 
-            @NotNull(message = "a password is needed") @Size(min = 12, max = 128, message = "12 to 128 characters")
+            @Doc(value = "The password to sign in with. At least 12 characters.", format = "password")
+            @NotNull(message = "a password is needed")
+            @Size(min = 12, max = 128, message = "12 to 128 characters")
             String password,
 
+            @Doc("Also open a session: the answer sets its cookie, and `login_url` does not ask for the "
+                    + "password again.")
             Boolean signIn) {
         @Override
         public String toString() {
@@ -102,22 +140,33 @@ public class SignupResource {
     }
 
     /** Where to go on. */
-    public record SignupVerified(String loginUrl) {}
+    @Schema
+    public record SignupVerified(
+            @Doc(
+                    value = "Path of this origin where to send the browser.",
+                    examples = "/auth/login?redirect=/&login_hint=ines%40meridian-freight.example")
+            String loginUrl) {}
 
     @POST
     @Public
     @Consumes("application/json")
-    public Response create(byte[] body) {
-        return Response.accepted(signups.start(bodies.read(body, SignupRequest.class), request.ip()))
-                .build();
+    @Endpoint(id = "createSignup", summary = "Start a sign-up")
+    @Returns(status = 202)
+    public RestResponse<Signup> create(Body<SignupRequest> body) {
+        return RestResponse.accepted(signups.start(body.read(), request.ip()));
     }
 
     @POST
     @Public
     @Path("/{signup}/verify")
     @Consumes("application/json")
-    public Response verify(@PathParam("signup") String signup, byte[] body) {
-        SignupVerifyRequest form = bodies.read(body, SignupVerifyRequest.class);
+    @Endpoint(
+            id = "verifySignup",
+            summary = "Verify with the code",
+            description = "A wrong code is 422 validation_failed with `params.tries_left`; after five wrong ones, "
+                    + "or ten minutes, 409 state_conflict: ask for a new code.")
+    public RestResponse<SignupVerified> verify(@PathParam("signup") String signup, Body<SignupVerifyRequest> body) {
+        SignupVerifyRequest form = body.read();
         return verified(signups.verifyCode(signup, form.code(), form.password()), form.password(), form.signIn());
     }
 
@@ -125,8 +174,9 @@ public class SignupResource {
     @Public
     @Path("/verify-link")
     @Consumes("application/json")
-    public Response verifyLink(byte[] body) {
-        SignupVerifyLinkRequest form = bodies.read(body, SignupVerifyLinkRequest.class);
+    @Endpoint(id = "verifySignupLink", summary = "Verify with the mail's link")
+    public RestResponse<SignupVerified> verifyLink(Body<SignupVerifyLinkRequest> body) {
+        SignupVerifyLinkRequest form = body.read();
         return verified(signups.verifyLink(form.token(), form.password()), form.password(), form.signIn());
     }
 
@@ -134,21 +184,31 @@ public class SignupResource {
     @Public
     @Path("/by-invitation")
     @Consumes("application/json")
-    public Response byInvitation(byte[] body) {
-        SignupByInvitationRequest form = bodies.read(body, SignupByInvitationRequest.class);
+    @Endpoint(
+            id = "signUpByInvitation",
+            summary = "Make a login and accept an invitation",
+            description = "For an invited address that has no login; 409 `already_exists` if it has one. The person"
+                    + " gets no organisation of their own.")
+    public RestResponse<SignupVerified> byInvitation(Body<SignupByInvitationRequest> body) {
+        SignupByInvitationRequest form = body.read();
         return verified(invited.join(form.token(), form.password()), form.password(), form.signIn());
     }
 
     @POST
     @Public
     @Path("/{signup}/resend")
-    public Response resend(@PathParam("signup") String signup) {
-        return Response.accepted(signups.resend(signup)).build();
+    @Endpoint(
+            id = "resendSignup",
+            summary = "Send a new code and link",
+            description = "Every 60 s, five times a day; else 429.")
+    @Returns(status = 202)
+    public RestResponse<Signup> resend(@PathParam("signup") String signup) {
+        return RestResponse.accepted(signups.resend(signup));
     }
 
     /** With a session the login URL leads straight to the console; without one, to the sign-in page. */
-    private Response verified(String email, String password, Boolean signIn) {
-        Response.ResponseBuilder answer = Response.ok(new SignupVerified(
+    private RestResponse<SignupVerified> verified(String email, String password, Boolean signIn) {
+        ResponseBuilder<SignupVerified> answer = ResponseBuilder.ok(new SignupVerified(
                 "/auth/login?redirect=/&login_hint=" + URLEncoder.encode(email, StandardCharsets.UTF_8)));
         if (Boolean.TRUE.equals(signIn)) {
             sessions.open(email, password).ifPresent(answer::cookie);

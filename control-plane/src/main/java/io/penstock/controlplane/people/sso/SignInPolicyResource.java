@@ -1,17 +1,21 @@
 package io.penstock.controlplane.people.sso;
 
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Role;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.SignInRules;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
 import io.penstock.support.web.Tagged;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.NotNull;
@@ -22,12 +26,13 @@ import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.core.Response;
 import java.util.Map;
 import java.util.Optional;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** What an organisation requires of sessions. */
 @Path("/v1/orgs/{org}/sign-in-policy")
+@Tag("sign-in")
 @Produces("application/json")
 @RunOnVirtualThread
 public class SignInPolicyResource {
@@ -35,37 +40,53 @@ public class SignInPolicyResource {
     private final Tenancy tenancy;
     private final SignInSettings settings;
     private final Audit audit;
-    private final Bodies bodies;
 
     /** The policy as it is shown. */
-    public record SignInPolicy(boolean requireSso, boolean requireSecondFactor, String etag) implements Tagged {}
+    @Schema
+    public record SignInPolicy(
+            @Doc("Sessions must come through the provider. An owner may use a password with a second "
+                    + "factor instead.")
+            boolean requireSso,
+
+            @Doc("Sessions must have given a code from an authenticator app.")
+            boolean requireSecondFactor,
+
+            String etag)
+            implements Tagged {}
 
     /** The whole policy. */
+    @Schema(input = true)
     public record SignInPolicyPut(
             @NotNull(message = "true or false") Boolean requireSso,
             @NotNull(message = "true or false") Boolean requireSecondFactor) {}
 
-    SignInPolicyResource(RequestInfo request, Tenancy tenancy, SignInSettings settings, Audit audit, Bodies bodies) {
+    SignInPolicyResource(RequestInfo request, Tenancy tenancy, SignInSettings settings, Audit audit) {
         this.request = request;
         this.tenancy = tenancy;
         this.settings = settings;
         this.audit = audit;
-        this.bodies = bodies;
     }
 
     @GET
     @Requires(value = Permission.ORGANIZATION_READ, somewhere = true)
-    public Response get(@PathParam("org") String org) {
-        return Etags.answer(tenancy.onOrganization(
+    @Endpoint(id = "getSignInPolicy", summary = "Read what sessions need")
+    public RestResponse<SignInPolicy> get(@PathParam("org") String org) {
+        return Etags.ok(tenancy.onOrganization(
                 request.principal(), org, scope -> view(settings.read(scope).rules())));
     }
 
     @PUT
     @Requires(Permission.ORGANIZATION_WRITE)
     @Consumes("application/json")
-    public Response put(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, byte[] body) {
-        SignInPolicyPut form = bodies.read(body, SignInPolicyPut.class);
-        return Etags.answer(tenancy.onOrganization(request.principal(), org, scope -> {
+    @Endpoint(
+            id = "putSignInPolicy",
+            summary = "Set what sessions need",
+            description = "422 if `require_sso` has no provider, or if the caller's own session would not meet the "
+                    + "policy. API tokens are not affected.")
+    public RestResponse<SignInPolicy> put(
+            @PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, Body<SignInPolicyPut> body) {
+        SignInPolicyPut form = body.read();
+        return Etags.ok(tenancy.onOrganization(request.principal(), org, scope -> {
             SignInSettings.Row row = settings.lock(scope);
             row.refuseWhileLeased();
             SignInRules present = row.rules();

@@ -1,17 +1,22 @@
 package io.penstock.controlplane.people.sso;
 
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
 import io.penstock.support.web.Tagged;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotBlank;
 import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Size;
@@ -23,7 +28,6 @@ import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.core.Response;
 import java.net.URI;
 import java.time.Clock;
 import java.time.Instant;
@@ -33,9 +37,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** An organisation's identity provider. Keycloak is changed outside of transactions, under a lease; a repeated call mends a failed one. */
 @Path("/v1/orgs/{org}/sso")
+@Tag("sign-in")
 @Produces("application/json")
 @RunOnVirtualThread
 public class SsoResource {
@@ -50,24 +56,31 @@ public class SsoResource {
     private final Discovery discovery;
     private final IdentityBroker broker;
     private final Audit audit;
-    private final Bodies bodies;
     private final Clock clock;
     private final URI publicUrl;
     private final URI realmUrl;
 
     /** The settings as they are shown. */
+    @Schema
     public record Sso(
             boolean configured,
-            String issuer,
-            String clientId,
-            String requiredDomain,
-            String redirectUri,
+            @Nullable String issuer,
+            @Nullable String clientId,
+            @Nullable String requiredDomain,
+            @Doc("Register it at the provider.") String redirectUri,
+
+            @Doc("Where members start to sign in through the provider.")
             String signInUrl,
+
             String etag)
             implements Tagged {}
 
     /** The provider to use. */
+    @Schema(input = true)
     public record SsoPut(
+            @Doc(
+                    value = "The provider's issuer, or the address of its discovery document.",
+                    examples = "https://login.example.com")
             @NotBlank(message = "an address such as https://login.example.com is needed")
             @Size(max = 500, message = "at most 500 characters")
             String issuer,
@@ -77,9 +90,17 @@ public class SsoResource {
             @Pattern(regexp = PLAIN, message = NOT_PLAIN)
             String clientId,
 
-            @Size(max = 1000, message = "at most 1,000 characters") @Pattern(regexp = PLAIN, message = NOT_PLAIN)
+            @Nullable
+            @Doc(value = "Never shown. May be left out while issuer and client id stay the same.", writeOnly = true)
+            @Size(max = 1000, message = "at most 1,000 characters")
+            @Pattern(regexp = PLAIN, message = NOT_PLAIN)
             String clientSecret,
 
+            @Nullable
+            @Doc(
+                    value = "Admits only identities whose claim `hd`, the Google Workspace domain, is this. Left out,"
+                            + " it stays while the issuer does. An empty string lifts it.",
+                    maxLength = 253)
             @Pattern(
                     regexp = "|[a-z0-9][a-z0-9.-]{0,188}\\.[a-z0-9-]{2,63}",
                     message = "one domain in ASCII, such as example.com")
@@ -112,7 +133,6 @@ public class SsoResource {
             Discovery discovery,
             IdentityBroker broker,
             Audit audit,
-            Bodies bodies,
             Clock clock,
             @ConfigProperty(name = "penstock.public-url") URI publicUrl,
             @ConfigProperty(name = "penstock.identity-url") Optional<URI> identityUrl,
@@ -123,7 +143,6 @@ public class SsoResource {
         this.discovery = discovery;
         this.broker = broker;
         this.audit = audit;
-        this.bodies = bodies;
         this.clock = clock;
         this.publicUrl = publicUrl;
         this.realmUrl = identityUrl.orElse(realm).resolve(realm.getRawPath().replaceFirst("/?$", "/"));
@@ -131,15 +150,26 @@ public class SsoResource {
 
     @GET
     @Requires(value = Permission.ORGANIZATION_READ, somewhere = true)
-    public Response get(@PathParam("org") String org) {
-        return Etags.answer(tenancy.onOrganization(request.principal(), org, this::view));
+    @Endpoint(
+            id = "getSso",
+            summary = "Read the single sign-on settings",
+            description = "Answers also while no provider is set, so that `redirect_uri` can be registered first.")
+    public RestResponse<Sso> get(@PathParam("org") String org) {
+        return Etags.ok(tenancy.onOrganization(request.principal(), org, this::view));
     }
 
     @PUT
     @Requires(Permission.ORGANIZATION_WRITE)
     @Consumes("application/json")
-    public Response put(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, byte[] body) {
-        SsoPut form = bodies.read(body, SsoPut.class);
+    @Endpoint(
+            id = "putSso",
+            summary = "Set the OpenID Connect provider",
+            description = "Reads the issuer's discovery document. Another issuer or a new `required_domain` ends "
+                    + "the provider's sessions and removes its links to people; 409 has_dependents while "
+                    + "`require_sso` is on. 409 operation_in_progress while another change runs.")
+    public RestResponse<Sso> put(
+            @PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, Body<SsoPut> body) {
+        SsoPut form = body.read();
         tenancy.onOrganization(request.principal(), org, scope -> locked(scope, ifMatch));
         Provider provider = discovery.read(form.issuer());
         // An outage must not cost the organisation its present provider.
@@ -153,7 +183,7 @@ public class SsoResource {
             throw failed;
         }
         // The caller's session may have come through the provider that is gone now.
-        return Etags.answer(tenancy.runAs(org, request.principal(), scope -> finish(scope, begun, provider, form)));
+        return Etags.ok(tenancy.runAs(org, request.principal(), scope -> finish(scope, begun, provider, form)));
     }
 
     private Begun begin(Scope scope, SignInSettings.Row row, Provider provider, SsoPut form) {
@@ -202,7 +232,11 @@ public class SsoResource {
 
     @DELETE
     @Requires(Permission.ORGANIZATION_WRITE)
-    public Response delete(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch) {
+    @Endpoint(
+            id = "deleteSso",
+            summary = "Remove the provider",
+            description = "Ends its sessions. 409 has_dependents while `require_sso` is on. Harmless when repeated.")
+    public RestResponse<Void> delete(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch) {
         Instant lease = tenancy.onOrganization(request.principal(), org, scope -> {
             SignInSettings.Row row = locked(scope, ifMatch);
             refuseWhileRequired(row);
@@ -217,7 +251,7 @@ public class SsoResource {
         } finally {
             tenancy.runAs(org, scope -> settings.release(scope, lease));
         }
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     static ProblemException secretNeeded() {

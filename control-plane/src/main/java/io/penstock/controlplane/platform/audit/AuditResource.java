@@ -3,7 +3,11 @@ package io.penstock.controlplane.platform.audit;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Param;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
@@ -11,7 +15,9 @@ import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -29,6 +35,7 @@ import java.util.Set;
 
 /** The audit log of an organisation. */
 @Path("/v1/orgs/{org}/audit-events")
+@Tag("audit")
 @Produces("application/json")
 @RunOnVirtualThread
 public class AuditResource {
@@ -52,24 +59,47 @@ public class AuditResource {
     }
 
     /** Who did it. */
-    public record AuditActor(String kind, String id, String name, String tokenId) {}
+    @Schema
+    public record AuditActor(
+            @Doc(
+                    value = "`client` is a NATS client: `id` is the public key of its credential, `name` the name of "
+                            + "the credential's user.",
+                    values = {"user", "service_account", "system", "client"})
+            String kind,
+
+            String id,
+            String name,
+
+            @Nullable @Doc("The API token that was used; never the token itself.")
+            String tokenId) {}
 
     /** An event as it is shown. */
+    @Schema
     public record AuditEvent(
-            String id,
+            @Doc(id = "evt") String id,
             Instant time,
             AuditActor actor,
+
+            @Doc(examples = {"credential.issued", "stream.created"})
             String action,
-            String resource,
-            String result,
-            String ip,
-            String userAgent,
-            String requestId,
-            JsonNode details,
+
+            @Doc("Path of the object.") String resource,
+            @Doc(values = {"success", "failure"}) String result,
+            @Nullable String ip,
+            @Nullable String userAgent,
+            @Nullable String requestId,
+            @Doc(type = "object") JsonNode details,
+
+            @Doc("Hex SHA-256 over the previous event's hash and this event.")
             String hash) {}
 
     @GET
     @Requires(Permission.AUDIT_READ)
+    @Endpoint(id = "listAuditEvents", summary = "Audit events, newest first")
+    @Param(name = "filter[action]")
+    @Param(name = "filter[resource]", doc = @Doc("Exact path."))
+    @Param(name = "filter[time][gte]", doc = @Doc(format = "date-time"))
+    @Param(name = "filter[time][lt]", doc = @Doc(format = "date-time"))
     public Paging.Page<AuditEvent> list(@PathParam("org") String org, @Context UriInfo uri) {
         for (String name : uri.getQueryParameters().keySet()) {
             if (!PARAMETERS.contains(name)) {
@@ -95,12 +125,27 @@ public class AuditResource {
     }
 
     /** One part of the chain. {@code verified} counts the intact events from the first, and {@code hash} is the last one's. */
-    public record AuditVerification(long verified, String hash, boolean more, String brokenEventId) {}
+    @Schema
+    public record AuditVerification(
+            @Doc("How many events are intact, counted from the first.")
+            long verified,
+
+            @Doc("Of the last intact event.") String hash,
+            boolean more,
+
+            @Nullable @Doc("The first event that was changed or follows a gap.")
+            String brokenEventId) {}
 
     @GET
     @Path("/verification")
     @Requires(Permission.AUDIT_READ)
-    public AuditVerification verify(@PathParam("org") String org, @QueryParam("after") String after) {
+    @Endpoint(
+            id = "verifyAuditEvents",
+            summary = "Verify the hash chain of the audit log",
+            description = "Checks up to 1,000 events, oldest first. While `more` is true, call again with "
+                    + "`verified` as `after`.")
+    public AuditVerification verify(
+            @PathParam("org") String org, @QueryParam("after") @Doc(type = "integer", minimum = 0) String after) {
         if (after != null && !after.matches("\\d{1,18}")) {
             throw ProblemException.invalidQuery("after", "must be `verified` of an earlier answer");
         }

@@ -1,7 +1,11 @@
 package io.penstock.controlplane.platform.console;
 
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.web.Public;
 import io.quarkus.runtime.Startup;
+import jakarta.annotation.Nullable;
 import jakarta.inject.Singleton;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
@@ -11,13 +15,19 @@ import org.eclipse.microprofile.config.Config;
 
 /** The operator's own pages, to which the console links. A wrong address stops the start. */
 @Path("/v1/links")
+@Tag("meta")
 @Singleton
 @Startup
 public class LinksResource {
     private static final Pattern ADDRESS = Pattern.compile("https?://[^\\s/]\\S*|mailto:[^\\s@]+@\\S+");
 
     /** An address that the operator has not set is null. */
-    public record OperatorLinks(String support, String status, String terms, String privacy) {}
+    @Schema(description = "Each is a web or `mailto:` address, or null if the operator has set none.")
+    public record OperatorLinks(
+            @Nullable String support,
+            @Nullable String status,
+            @Nullable String terms,
+            @Nullable String privacy) {}
 
     private final OperatorLinks links;
 
@@ -32,6 +42,7 @@ public class LinksResource {
     @GET
     @Public
     @Produces("application/json")
+    @Endpoint(id = "getOperatorLinks", summary = "Read the operator's support, status, terms and privacy addresses")
     public OperatorLinks get() {
         return links;
     }

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.problem.ProblemException.InvalidParameter;
+import io.penstock.support.web.ApiJson;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import jakarta.validation.ConstraintViolation;
@@ -19,7 +20,6 @@ import jakarta.validation.Validator;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Reads request bodies strictly: an unknown field is 400, a value that is not allowed 422. Thread-safe. */
 @Singleton
@@ -33,19 +33,22 @@ public class Bodies {
         this.validator = validator;
     }
 
+    public <T> Body<T> of(byte[] bytes, Class<T> type) {
+        return new Body<>(this, bytes, type);
+    }
+
     public <T> T read(byte[] body, Class<T> type) {
-        byte[] text = body == null || body.length == 0 ? new byte[] {'{', '}'} : body;
+        byte[] text = ApiJson.orEmpty(body);
         T value;
         try {
             value = json.readValue(text, type);
         } catch (UnrecognizedPropertyException unknown) {
-            throw ProblemException.invalidField(
-                    ErrorCode.UNKNOWN_FIELD, field(unknown), "known", "there is no such field; see /v1/openapi.json");
+            throw ApiJson.unknownField(ApiJson.field(unknown));
         } catch (JsonMappingException mapping) {
             if (mapping.getCause() instanceof StreamConstraintsException bound) {
                 throw syntax(bound);
             }
-            throw ProblemException.invalidField(ErrorCode.INVALID_REQUEST, field(mapping), "type", reason(mapping));
+            throw ProblemException.invalidField(ErrorCode.INVALID_REQUEST, ApiJson.field(mapping), "type", reason(mapping));
         } catch (IOException syntax) {
             throw syntax(syntax);
         }
@@ -92,14 +95,10 @@ public class Bodies {
     }
 
     /** For actions without parameters: no body, or an empty object. */
-    public void nothing(byte[] body) {
+    void nothing(byte[] body) {
         ObjectNode object = object(body);
         if (!object.isEmpty()) {
-            throw ProblemException.invalidField(
-                    ErrorCode.UNKNOWN_FIELD,
-                    object.fieldNames().next(),
-                    "known",
-                    "there is no such field; see /v1/openapi.json");
+            throw ApiJson.unknownField(object.fieldNames().next());
         }
     }
 
@@ -135,13 +134,6 @@ public class Bodies {
                         + at.getLocation().getColumnNr()
                 : "";
         return ProblemException.of(ErrorCode.INVALID_REQUEST, "The body is not valid JSON" + where + ".");
-    }
-
-    private static String field(JsonMappingException at) {
-        String path = at.getPath().stream()
-                .map(ref -> ref.getFieldName() == null ? "[" + ref.getIndex() + "]" : ref.getFieldName())
-                .collect(Collectors.joining("."));
-        return path.isEmpty() ? "body" : path.replace(".[", "[");
     }
 
     static String snake(String camel) {

@@ -1,17 +1,16 @@
 package io.penstock.controlplane.platform.web;
 
-import io.penstock.support.web.Etags;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.util.RawValue;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.support.web.Etags;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.ws.rs.core.HttpHeaders;
-import jakarta.ws.rs.core.Response;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -22,6 +21,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jboss.logging.Logger;
+import org.jboss.resteasy.reactive.RestResponse;
+import org.jboss.resteasy.reactive.RestResponse.ResponseBuilder;
 
 /**
  * Makes a POST safe to repeat: the first call with a key runs, later ones with the same body get its answer again for 48 h.
@@ -54,13 +55,13 @@ public class Idempotency {
     }
 
     /** An answer: `stored` is what a repeat gets, which is the entity itself unless that holds a secret. */
-    public record Answer(int status, Object entity, Object stored, String etag, String location) {
-        public static Answer created(Object entity, String etag, String location) {
-            return new Answer(201, entity, entity, etag, location);
+    public record Answer<T>(int status, T entity, Object stored, String etag, String location) {
+        public static <T> Answer<T> created(T entity, String etag, String location) {
+            return new Answer<>(201, entity, entity, etag, location);
         }
 
         /** An object was made whose address is `path` and its id. */
-        public static Answer created(String path, Shown made) {
+        public static <T extends Shown> Answer<T> created(String path, T made) {
             return created(made, made.etag(), path + made.id());
         }
     }
@@ -72,7 +73,7 @@ public class Idempotency {
         /** When the first run with this key began, if that left no answer. */
         private final Optional<Instant> earlier;
 
-        private Answer settled;
+        private Answer<?> settled;
 
         Run(IdempotencyKeys.Slot slot, int attempt, Optional<Instant> earlier) {
             this.slot = slot;
@@ -82,7 +83,7 @@ public class Idempotency {
     }
 
     /** Runs `work` at most once for the key of this request; without a key it just runs. */
-    public Response once(byte[] body, Supplier<Answer> work) {
+    public <T> RestResponse<T> once(byte[] body, Supplier<Answer<T>> work) {
         return onceResuming(body, earlier -> work.get());
     }
 
@@ -90,13 +91,13 @@ public class Idempotency {
      * As {@link #once}, for what is done elsewhere and may have been done by a run that left no answer: `work` is told when that began,
      * and takes what it made for its own.
      */
-    public Response onceResuming(byte[] body, Function<Optional<Instant>, Answer> work) {
+    public <T> RestResponse<T> onceResuming(byte[] body, Function<Optional<Instant>, Answer<T>> work) {
         String key = request.header("Idempotency-Key");
         return key == null ? respond(work.apply(Optional.empty())) : once(checked(key), body, work);
     }
 
     /** As {@link #once}, for calls that give a secret: the key is required. */
-    public Response onceRequired(byte[] body, Supplier<Answer> work) {
+    public <T> RestResponse<T> onceRequired(byte[] body, Supplier<Answer<T>> work) {
         String key = request.header("Idempotency-Key");
         if (key == null) {
             throw ProblemException.of(
@@ -110,7 +111,7 @@ public class Idempotency {
      * Within the transaction of a change: keeps its answer together with it, so that a process that dies after the commit leaves both
      * or neither.
      */
-    public Answer settle(Answer answer) {
+    public <T> Answer<T> settle(Answer<T> answer) {
         if (RUN.isBound()) {
             Run run = RUN.get();
             requireOwn(keys.store(
@@ -120,17 +121,17 @@ public class Idempotency {
         return answer;
     }
 
-    private Response once(String key, byte[] body, Function<Optional<Instant>, Answer> work) {
+    private <T> RestResponse<T> once(String key, byte[] body, Function<Optional<Instant>, Answer<T>> work) {
         IdempotencyKeys.Slot slot =
                 new IdempotencyKeys.Slot(request.principal(), request.method() + " " + request.path(), key);
         Claim claim = claim(slot, Etags.sha256(body == null ? new byte[0] : body));
         if (claim.replay() != null) {
-            return claim.replay();
+            return replay(claim.replay());
         }
         Run run = claim.run();
         running.add(run);
         try {
-            Answer answer = ScopedValue.where(RUN, run).call(() -> work.apply(run.earlier));
+            Answer<T> answer = ScopedValue.where(RUN, run).call(() -> work.apply(run.earlier));
             if (run.settled != answer) {
                 store(run, answer.status(), write(answer.stored()), answer.etag(), answer.location());
             }
@@ -162,7 +163,7 @@ public class Idempotency {
     }
 
     /** Either the right to run, or the answer of an earlier run. */
-    private record Claim(Run run, Response replay) {}
+    private record Claim(Run run, IdempotencyKeys.Row replay) {}
 
     private Claim claim(IdempotencyKeys.Slot slot, byte[] hash) {
         Instant now = clock.instant();
@@ -177,7 +178,7 @@ public class Idempotency {
                         ErrorCode.IDEMPOTENCY_KEY_REUSED, "The same key came with another body. Use a fresh key.");
             }
             if (!outlived && row.status() != null) {
-                return new Claim(null, replay(row));
+                return new Claim(null, row);
             }
             if (!outlived && now.isBefore(row.leaseUntil())) {
                 throw inProgress();
@@ -199,9 +200,10 @@ public class Idempotency {
         }
     }
 
-    private static Response replay(IdempotencyKeys.Row row) {
-        Response.ResponseBuilder answer = Response.status(row.status())
-                .entity(row.body().getBytes(StandardCharsets.UTF_8))
+    @SuppressWarnings("unchecked") // The stored JSON is written as it is, and nothing reads it as a T.
+    private static <T> RestResponse<T> replay(IdempotencyKeys.Row row) {
+        ResponseBuilder<T> answer = ResponseBuilder.<T>create(row.status())
+                .entity((T) new RawValue(row.body()))
                 .type(row.status() < 300 ? "application/json" : "application/problem+json")
                 .header("Idempotent-Replayed", "true");
         return headers(answer, row.etag(), row.location()).build();
@@ -242,15 +244,17 @@ public class Idempotency {
         }
     }
 
-    private static Response respond(Answer answer) {
+    private static <T> RestResponse<T> respond(Answer<T> answer) {
         return headers(
-                        Response.status(answer.status()).entity(answer.entity()).type("application/json"),
+                        ResponseBuilder.<T>create(answer.status())
+                                .entity(answer.entity())
+                                .type("application/json"),
                         answer.etag(),
                         answer.location())
                 .build();
     }
 
-    private static Response.ResponseBuilder headers(Response.ResponseBuilder answer, String etag, String location) {
+    private static <T> ResponseBuilder<T> headers(ResponseBuilder<T> answer, String etag, String location) {
         if (etag != null) {
             answer.header(HttpHeaders.ETAG, etag);
         }

@@ -1,8 +1,11 @@
 package io.penstock.controlplane.platform.web;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.support.problem.ProblemException;
+import jakarta.annotation.Nullable;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.List;
@@ -45,7 +48,11 @@ public class Paging {
     }
 
     /** Cursors around a page. */
-    public record Links(String next, String prev, int size) {}
+    @Schema(name = "Page")
+    public record Links(
+            @Nullable @Doc("Cursor for `page[after]`.") String next,
+            @Nullable @Doc("Always null for now.") String prev,
+            int size) {}
 
     public Window window(UriInfo uri) {
         return window(uri, MAX_SIZE);

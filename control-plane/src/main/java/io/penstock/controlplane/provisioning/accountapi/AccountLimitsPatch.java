@@ -1,10 +1,13 @@
 package io.penstock.controlplane.provisioning.accountapi;
 
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.tenants.account.AccountLimits;
+import io.penstock.controlplane.tenants.account.DefaultLimits;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.problem.ProblemException.InvalidParameter;
-import io.penstock.controlplane.tenants.account.AccountLimits;
-import io.penstock.controlplane.tenants.account.DefaultLimits;
+import jakarta.annotation.Nullable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,30 +15,54 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Limits to set; null leaves what is there. Tiers replace all tiers and `jetstream`, and the other way round. */
+@Schema(
+        input = true,
+        description = "What is left out stays; null takes a limit back to that of a new account. -1 is "
+                + "unlimited. Lower than what is in use: 409 limit_below_usage.")
 public record AccountLimitsPatch(
-        Long connections,
-        Long leafNodes,
-        Long subscriptions,
-        Long payloadBytes,
-        Long imports,
-        Long exports,
+        @Nullable Long connections,
+        @Nullable Long leafNodes,
+        @Nullable Long subscriptions,
+        @Nullable @Doc("Bytes.") Long payloadBytes,
+        @Nullable Long imports,
+        @Nullable Long exports,
+
+        @Nullable @Doc("Whether exports may have wildcards.")
         Boolean wildcardExports,
+
+        @Nullable @Doc("Whether JWTs may be used without a key.")
         Boolean bearerTokensAllowed,
-        JetStream jetstream,
+
+        @Nullable JetStream jetstream,
+
+        @Nullable
+        @Doc("Giving tiers sets `jetstream` to null, and the other way round. Given tiers replace all " + "tiers.")
         Map<String, JetStream> tiers) {
 
     private static final Set<String> TIERS = Set.of("R1", "R3", "R5");
 
     /** JetStream limits to set. */
+    @Schema(
+            name = "JetStreamLimitsPatch",
+            input = true,
+            description = "What is left out stays, or takes the default where nothing is set yet; null takes a "
+                    + "limit back to that of a new account. -1 is unlimited.")
     public record JetStream(
-            Long memoryBytes,
-            Long storageBytes,
+            @Nullable @Doc("Bytes.") Long memoryBytes,
+            @Nullable @Doc("Bytes.") Long storageBytes,
+
+            @Nullable @Doc("-1 or from 1. A change to 0 is refused, because the broker reads 0 as no limit.")
             Long streams,
+
+            @Nullable @Doc("-1 or from 1. A change to 0 is refused, because the broker reads 0 as no limit.")
             Long consumers,
+
+            @Nullable @Doc("-1 or from 1. A change to 0 is refused, because the broker reads 0 as no limit.")
             Long maxAckPending,
-            Long memoryMaxStreamBytes,
-            Long storageMaxStreamBytes,
-            Boolean maxBytesRequired) {
+
+            @Nullable @Doc("Bytes.") Long memoryMaxStreamBytes,
+            @Nullable @Doc("Bytes.") Long storageMaxStreamBytes,
+            @Nullable Boolean maxBytesRequired) {
 
         AccountLimits.JetStream onto(String at, AccountLimits.JetStream old) {
             refuseZero(at + "streams", streams, old.streams());

@@ -9,13 +9,17 @@ import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.clients.region.Region;
 import io.penstock.controlplane.clients.region.Regions;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
@@ -38,7 +42,10 @@ import io.penstock.controlplane.tenants.operation.Operations;
 import io.penstock.controlplane.tenants.plan.Pool;
 import io.penstock.controlplane.tenants.project.ProjectEntity;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.ws.rs.Consumes;
@@ -52,7 +59,6 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.net.URI;
 import java.time.Instant;
@@ -60,9 +66,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
+import org.jboss.resteasy.reactive.RestResponse;
+import org.jboss.resteasy.reactive.RestResponse.ResponseBuilder;
 
 /** Accounts. */
 @Path("/v1")
+@Tag("accounts")
 @Produces("application/json")
 @RunOnVirtualThread
 public class AccountResource {
@@ -137,25 +146,54 @@ public class AccountResource {
     }
 
     /** An account as it is shown. */
+    @Schema(description = "`usage` is null in lists and when the broker cannot be asked.")
     public record Account(
-            String id,
-            String organizationId,
-            String projectId,
-            String name,
+            @Doc(id = "acct") String id,
+            @Doc(id = "org") String organizationId,
+            @Doc(id = "proj") String projectId,
+            @Doc(schema = "Slug") String name,
+
+            @Nullable @Doc("The account's nkey (A…); null until account-service has made it.")
             String publicKey,
+
+            @Doc(
+                    value = "`deleted` can be restored until purge_at; `deleting` cannot.",
+                    values = {"active", "suspended", "deleted", "deleting"})
             String state,
+
+            @Doc("Where streams and buckets are made unless they are placed elsewhere.")
             String homeRegion,
+
+            @Doc("The regions in which clients may connect and streams may be stored, the home first.")
             List<String> regions,
+
+            @Doc("Those of `regions` that have not confirmed the latest settings and revocations, even if "
+                    + "`sync.state` is `synced`. They get them when they are back. It changes without a new "
+                    + "ETag and may be 2 s old.")
             List<String> pendingRegions,
+
             AccountLimits limits,
+
+            @Doc(value = "The account's own rates; -1 follows the plan.", schema = "RateLimits")
             RateLimits rateLimits,
+
+            @Doc(
+                    value = "What the broker is given: the lowest of the account's rates, the plan's and a spent "
+                            + "budget's throttle. It changes with these, without a new ETag.",
+                    schema = "RateLimits")
             RateLimits effectiveRateLimits,
+
+            @Doc("While true a deletion is refused with 409 deletion_protected.")
             boolean deletionProtection,
-            PermissionSet defaultPermissions,
+
+            @Nullable PermissionSet defaultPermissions,
             List<SubjectMapping> mappings,
-            Instant deletedAt,
+            @Nullable Instant deletedAt,
+
+            @Nullable @Doc("From then on a deleted account is gone for good.")
             Instant purgeAt,
-            BrokerUsage.AccountUsage usage,
+
+            @Nullable BrokerUsage.AccountUsage usage,
             SyncView sync,
             Instant createdAt,
             Instant updatedAt,
@@ -216,47 +254,93 @@ public class AccountResource {
     }
 
     /** A new account. */
+    @Schema(input = true)
     public record AccountCreate(
-            @NotNull(message = "a name is needed") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
-            String name,
-
-            String homeRegion,
-            List<String> regions,
-            AccountLimitsPatch limits,
-            JsonNode rateLimits,
-            Boolean deletionProtection,
-            PermissionSet defaultPermissions,
-            List<SubjectMapping> mappings) {}
-
-    /** What may be changed. */
-    public record AccountPatch(
+            @Doc(schema = "Slug")
+            @NotNull(message = "a name is needed")
             @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
             String name,
 
+            @Doc("One of `GET /v1/regions`. Default: the first region that is up.")
             String homeRegion,
+
+            @Doc(value = "The regions to open, the home included. Default: the home alone.", minItems = 1)
             List<String> regions,
+
             AccountLimitsPatch limits,
+
+            @Nullable
+            @Doc(
+                    value = "Rates below the plan's; null follows the plan. Above the plan's: 409 plan_limit_exceeded.",
+                    schema = "RateLimitsPatch")
             JsonNode rateLimits,
+
+            @Doc("While true a deletion is refused with 409 deletion_protected.")
             Boolean deletionProtection,
-            PermissionSet defaultPermissions,
-            List<SubjectMapping> mappings) {}
+
+            @Nullable PermissionSet defaultPermissions,
+            @Nullable List<SubjectMapping> mappings) {}
+
+    /** What may be changed. */
+    @Schema(
+            input = true,
+            description = "Merge patch. `default_permissions` and `mappings` are replaced as a whole. Default "
+                    + "permissions hold for the users of every signing-key group whose template has no "
+                    + "`publish` or `subscribe` subjects and no `responses`; a dry run counts them in "
+                    + "`affected.users`.")
+    public record AccountPatch(
+            @Doc(schema = "Slug") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
+            String name,
+
+            @Doc("Opens the region if necessary. Existing streams stay where they are.")
+            String homeRegion,
+
+            @Nullable
+            @Doc(
+                    value = "Replaced as a whole, and must include the home; null leaves the home alone. A region "
+                            + "that stores streams of the account cannot be closed (409), nor one that is away (503).",
+                    minItems = 1)
+            List<String> regions,
+
+            AccountLimitsPatch limits,
+
+            @Nullable
+            @Doc(
+                    value = "Rates below the plan's; null follows the plan. Above the plan's: 409 plan_limit_exceeded.",
+                    schema = "RateLimitsPatch")
+            JsonNode rateLimits,
+
+            @Doc("While true a deletion is refused with 409 deletion_protected.")
+            Boolean deletionProtection,
+
+            @Nullable PermissionSet defaultPermissions,
+            @Nullable List<SubjectMapping> mappings) {}
 
     /** Where clients connect. The URLs beside {@code regions} are those of the home region. */
+    @Schema(description = "`client_urls` and `websocket_urls` are those of the home region.")
     public record ConnectInfo(
-            List<String> clientUrls,
-            List<String> websocketUrls,
+            @Doc(examples = "nats://127.0.0.1:4222") List<String> clientUrls,
+            @Doc(examples = "ws://127.0.0.1:9222") List<String> websocketUrls,
             boolean tlsRequired,
-            String accountPublicKey,
+            @Nullable String accountPublicKey,
+
+            @Nullable @Doc("Of the node that answered last; null when none has.")
             String serverVersion,
+
+            @Nullable @Doc("By which leaf nodes reach the streams here.")
             String jetstreamDomain,
+
+            @Doc("The regions in which the account is open, the home first.")
             List<RegionUrls> regions) {}
 
     /** Where clients connect in one region. */
+    @Schema
     public record RegionUrls(String name, List<String> clientUrls, List<String> websocketUrls, List<String> leafUrls) {}
 
     @GET
     @Requires(Permission.ACCOUNTS_READ)
     @Path("/projects/{project}/accounts")
+    @Endpoint(id = "listAccounts", summary = "List accounts")
     public Paging.Page<Account> list(
             @PathParam("project") String project,
             @QueryParam("filter[name]") String name,
@@ -281,14 +365,25 @@ public class AccountResource {
     @Requires(Permission.ACCOUNTS_WRITE)
     @Path("/projects/{project}/accounts")
     @Consumes("application/json")
-    public Response create(@PathParam("project") String project, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        AccountCreate form = bodies.read(body, AccountCreate.class);
+    @Endpoint(
+            id = "createAccount",
+            summary = "Create an account",
+            description = "Comes with a signing-key group `default`.",
+            parameters = "IdemKey")
+    @Returns(status = 201)
+    public RestResponse<Account> create(
+            @PathParam("project") String project, @QueryParam("dry_run") boolean dryRun, Body<AccountCreate> body) {
+        AccountCreate form = body.read();
         changes.validate(form.defaultPermissions(), form.mappings());
         holds.release(request.principal(), project);
         return creations.run(
                 project,
                 () -> commands.create(
-                        project, dryRun, body, "/v1/accounts/", scope -> Outcome.created(make(scope, project, form))));
+                        project,
+                        dryRun,
+                        body.bytes(),
+                        "/v1/accounts/",
+                        scope -> Outcome.created(make(scope, project, form))));
     }
 
     private Account make(Scope scope, String project, AccountCreate form) {
@@ -309,25 +404,28 @@ public class AccountResource {
     @GET
     @Requires(Permission.ACCOUNTS_READ)
     @Path("/accounts/{account}")
-    public Response get(@PathParam("account") String id) {
+    @Endpoint(id = "getAccount", summary = "Read an account")
+    public RestResponse<Account> get(@PathParam("account") String id) {
         Account account = tenancy.onResource(
                 request.principal(), id, scope -> Account.of(load(scope, id, Permission.ACCOUNTS_READ), views));
-        return Etags.answer(account.with(usage.of(id).orElse(null)));
+        return Etags.ok(account.with(usage.of(id).orElse(null)));
     }
 
     @PATCH
     @Requires(Permission.ACCOUNTS_WRITE)
     @Path("/accounts/{account}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(
+    @Endpoint(id = "updateAccount", summary = "Rename an account")
+    public RestResponse<Account> update(
             @PathParam("account") String id,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        ObjectNode raw = bodies.object(body);
+            Body<AccountPatch> body) {
+        ObjectNode raw = body.object();
         DefaultLimits defaults = raw.hasNonNull("limits") ? defaultsFor(id) : null;
-        AccountPatch patch =
-                bodies.read(defaults == null ? body : changes.withDefaultLimits(raw, defaults), AccountPatch.class);
+        AccountPatch patch = defaults == null
+                ? body.read()
+                : bodies.read(changes.withDefaultLimits(raw, defaults), AccountPatch.class);
         changes.validate(patch.defaultPermissions(), patch.mappings());
         AccountUse.Use now = patch.limits() == null ? null : useFor(id, patch.limits(), defaults);
         if (raw.has("regions")) {
@@ -338,7 +436,7 @@ public class AccountResource {
             regionChanges.requireEmpty(id, before.closedBy(regionChanges.patched(before, raw, patch)));
         }
         Function<Scope, Outcome<Account>> work = scope -> changes.update(scope, id, ifMatch, raw, patch, now);
-        Response answer = commands.update(id, dryRun, work);
+        RestResponse<Account> answer = commands.update(id, dryRun, work);
         if (!dryRun && patch.limits() != null && patch.limits().tiers() != null) {
             // New tiers may block the streams until they are measured, so that is done at once.
             holds.release(request.principal(), id);
@@ -360,17 +458,20 @@ public class AccountResource {
     @DELETE
     @Requires(Permission.ACCOUNTS_WRITE)
     @Path("/accounts/{account}")
-    public Response delete(
+    @Endpoint(
+            id = "deleteAccount",
+            summary = "Delete an account; it can be restored for a while",
+            parameters = "IfMatchRequired")
+    @Returns(status = 202, headers = "Location")
+    public RestResponse<Operations.View> delete(
             @PathParam("account") String id,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun) {
         if (dryRun) {
             tenancy.onResource(request.principal(), id, scope -> load(scope, id, Permission.ACCOUNTS_WRITE));
             Map<String, Object> now = use.now(id).affected();
-            return Response.ok(dryRuns.of(
-                            id,
-                            scope -> deletion.delete(scope, id, ifMatch, now).outcome()))
-                    .build();
+            return DryRuns.answer(dryRuns.of(
+                    id, scope -> deletion.delete(scope, id, ifMatch, now).outcome()));
         }
         return accepted(tenancy.onResource(
                 request.principal(),
@@ -382,19 +483,21 @@ public class AccountResource {
     @Requires(Permission.ACCOUNTS_WRITE)
     @Path("/accounts/{account}/actions/restore")
     @Consumes("application/json")
-    public Response restore(@PathParam("account") String id, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        bodies.nothing(body);
+    @Endpoint(id = "restoreAccount", summary = "Restore a deleted account", parameters = "IdemKey")
+    @Returns(status = 202, headers = "Location")
+    public RestResponse<Operations.View> restore(
+            @PathParam("account") String id, @QueryParam("dry_run") boolean dryRun, Body<Void> body) {
+        body.requireEmpty();
         holds.release(request.principal(), id);
         if (dryRun) {
-            return Response.ok(
-                            dryRuns.of(id, scope -> deletion.restore(scope, id).outcome()))
-                    .build();
+            return DryRuns.answer(
+                    dryRuns.of(id, scope -> deletion.restore(scope, id).outcome()));
         }
         return idempotency.once(
-                body,
+                body.bytes(),
                 () -> tenancy.onResource(request.principal(), id, scope -> {
                     Operations.View operation = deletion.restore(scope, id).operation();
-                    return idempotency.settle(new Idempotency.Answer(
+                    return idempotency.settle(new Idempotency.Answer<>(
                             202, operation, operation, null, "/v1/operations/" + operation.id()));
                 }));
     }
@@ -402,6 +505,7 @@ public class AccountResource {
     @GET
     @Requires(Permission.ACCOUNTS_READ)
     @Path("/accounts/{account}/connect-info")
+    @Endpoint(id = "getConnectInfo", summary = "Where clients connect")
     public ConnectInfo connectInfo(@PathParam("account") String id) {
         AccountEntity row =
                 tenancy.onResource(request.principal(), id, scope -> load(scope, id, Permission.ACCOUNTS_READ));
@@ -425,8 +529,8 @@ public class AccountResource {
         return row;
     }
 
-    private static Response accepted(Operations.View operation) {
-        return Response.accepted(operation)
+    private static RestResponse<Operations.View> accepted(Operations.View operation) {
+        return ResponseBuilder.accepted(operation)
                 .location(URI.create("/v1/operations/" + operation.id()))
                 .build();
     }

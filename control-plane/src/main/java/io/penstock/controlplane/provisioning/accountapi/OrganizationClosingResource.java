@@ -1,12 +1,14 @@
 package io.penstock.controlplane.provisioning.accountapi;
 
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
-import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountEntity;
@@ -14,6 +16,8 @@ import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.org.Closing;
 import io.penstock.controlplane.tenants.org.OrganizationRepository;
 import io.penstock.controlplane.tenants.plan.Pool;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.NotNull;
 import jakarta.ws.rs.Consumes;
@@ -21,7 +25,6 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.core.Response;
 import java.text.Normalizer;
 import java.time.Clock;
 import java.time.Duration;
@@ -29,9 +32,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Closes an organisation and deletes its accounts. Its members stay, so that they can read and pay its invoices. */
 @Path("/v1")
+@Tag("organizations")
 @Produces("application/json")
 @RunOnVirtualThread
 public class OrganizationClosingResource {
@@ -40,7 +45,6 @@ public class OrganizationClosingResource {
 
     private final RequestInfo request;
     private final Tenancy tenancy;
-    private final Bodies bodies;
     private final OrganizationRepository organizations;
     private final Closing closing;
     private final AccountRepository accounts;
@@ -52,7 +56,6 @@ public class OrganizationClosingResource {
     OrganizationClosingResource(
             RequestInfo request,
             Tenancy tenancy,
-            Bodies bodies,
             OrganizationRepository organizations,
             Closing closing,
             AccountRepository accounts,
@@ -62,7 +65,6 @@ public class OrganizationClosingResource {
             Clock clock) {
         this.request = request;
         this.tenancy = tenancy;
-        this.bodies = bodies;
         this.organizations = organizations;
         this.closing = closing;
         this.accounts = accounts;
@@ -73,16 +75,24 @@ public class OrganizationClosingResource {
     }
 
     /** The organisation's name, as a confirmation. */
+    @Schema(input = true)
     public record OrganizationClose(
-            @NotNull(message = "the organisation's name is needed")
+            @Doc("The organisation's name, as a confirmation.") @NotNull(message = "the organisation's name is needed")
             String name) {}
 
     @POST
     @Requires(Permission.ORGANIZATION_WRITE)
     @Path("/orgs/{org}/actions/close")
     @Consumes("application/json")
-    public Response close(@PathParam("org") String org, byte[] body) {
-        OrganizationClose form = bodies.read(body, OrganizationClose.class);
+    @Endpoint(
+            id = "closeOrganization",
+            summary = "Close an organisation",
+            description = "Deletes all accounts with their data and cancels the plan. This cannot be undone. "
+                    + "Members can still read and pay invoices, and the last one follows after the end of the "
+                    + "month. A token also needs `accounts:write`, `streams:write`, `kv:write` and "
+                    + "`objects:write`. A protected account gives 409 `deletion_protected`.")
+    public RestResponse<Void> close(@PathParam("org") String org, Body<OrganizationClose> body) {
+        OrganizationClose form = body.read();
         tenancy.onOrganization(request.principal(), org, scope -> {
             pool.lock(org);
             List<AccountEntity> all = accounts.list("orgId = ?1 order by id", org);
@@ -91,7 +101,7 @@ public class OrganizationClosingResource {
             closing.close(scope);
             return null;
         });
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     private void check(Scope scope, OrganizationClose form, List<AccountEntity> all) {

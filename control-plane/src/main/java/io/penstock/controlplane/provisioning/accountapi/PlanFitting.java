@@ -1,6 +1,8 @@
 package io.penstock.controlplane.provisioning.accountapi;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.task.DueHandler;
 import io.penstock.controlplane.platform.task.DueTasks;
@@ -86,7 +88,15 @@ public class PlanFitting implements DueHandler {
     }
 
     /** A limit that a change of plan raises or lowers. Tiers are added up; -1 is unlimited. */
-    public record AccountLimitChange(String accountId, String accountName, String limit, long from, long to) {}
+    @Schema(
+            description = "A limit of an account that a change of plan raises or lowers. Tiers are added up; -1 is "
+                    + "unlimited.")
+    public record AccountLimitChange(
+            String accountId,
+            String accountName,
+            @Doc(schema = "LimitName") String limit,
+            long from,
+            long to) {}
 
     private record Drafted(AccountEntity row, LimitsDraft draft) {}
 

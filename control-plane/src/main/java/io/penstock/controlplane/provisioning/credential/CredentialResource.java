@@ -7,20 +7,26 @@ import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.clients.command.Outcome;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountRepository;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Size;
@@ -35,16 +41,17 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Users of an account, what was issued to them, and the short way to both. */
 @Path("/v1")
+@Tag("credentials")
 @Produces("application/json")
 @RunOnVirtualThread
 public class CredentialResource {
@@ -66,7 +73,6 @@ public class CredentialResource {
     private final LedgerMirror ledger;
     private final CredentialViews views;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
 
     CredentialResource(
@@ -85,7 +91,6 @@ public class CredentialResource {
             LedgerMirror ledger,
             CredentialViews views,
             Paging paging,
-            Bodies bodies,
             Idempotency idempotency) {
         this.request = request;
         this.tenancy = tenancy;
@@ -102,67 +107,150 @@ public class CredentialResource {
         this.ledger = ledger;
         this.views = views;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
     }
 
     /** A new user. */
+    @Schema(input = true)
     public record UserCreate(
-            @NotNull(message = "a name is needed") @Pattern(regexp = Names.USER, message = Names.USER_RULE)
-            String name,
-
-            Boolean disabled,
-            String jwtTtl,
-            List<String> tags,
-            JsonNode rateLimits,
-            String signingKeyGroupId) {}
-
-    /** What may be changed. */
-    public record UserPatch(
+            @Doc(schema = "UserName")
+            @NotNull(message = "a name is needed")
             @Pattern(regexp = Names.USER, message = Names.USER_RULE)
             String name,
 
             Boolean disabled,
+
+            @Nullable @Doc(value = "A duration such as \"90s\", \"15m\", \"72h\", \"1h30m\".", format = "duration-go")
             String jwtTtl,
+
+            @Doc(
+                    value =
+                            "Such as `team:red`, for `{{tag(team)}}` in the group's template. They go into the next JWT.",
+                    maxItems = 64,
+                    maxLength = 256)
             List<String> tags,
+
+            @Nullable
+            @Doc(
+                    value = "The user's own rates, which hold beside the account's. They go into the next JWT.",
+                    schema = "RateLimitsPatch")
+            JsonNode rateLimits,
+
+            @Nullable @Doc(value = "Default: the account's group `default`.", id = "skg")
+            String signingKeyGroupId) {}
+
+    /** What may be changed. */
+    @Schema(input = true, description = "Merge patch. A new name is in JWTs issued from then on.")
+    public record UserPatch(
+            @Doc(schema = "UserName") @Pattern(regexp = Names.USER, message = Names.USER_RULE)
+            String name,
+
+            Boolean disabled,
+
+            @Nullable @Doc(value = "A duration such as \"90s\", \"15m\", \"72h\", \"1h30m\".", format = "duration-go")
+            String jwtTtl,
+
+            @Doc(
+                    value =
+                            "Such as `team:red`, for `{{tag(team)}}` in the group's template. They go into the next JWT.",
+                    maxItems = 64,
+                    maxLength = 256)
+            List<String> tags,
+
+            @Nullable
+            @Doc(
+                    value = "The user's own rates, which hold beside the account's. They go into the next JWT.",
+                    schema = "RateLimitsPatch")
             JsonNode rateLimits) {}
 
     /** What to issue; without a key one is made. */
+    @Schema(input = true)
     public record IssueRequest(
+            @Nullable
+            @Doc(
+                    value = "Public user nkey (U…) whose seed stays with you. Left out: a key is made and its seed is"
+                            + " in `creds`, once.",
+                    pattern = "^U[A-Z2-7]{55}$")
             @Pattern(regexp = Names.USER_KEY, message = Names.USER_KEY_RULE)
             String publicKey,
 
+            @Nullable
+            @Doc(
+                    value =
+                            "Default 2160h (90 d), 1m to 8760h. A duration such as \"90s\", \"15m\", \"72h\", \"1h30m\".",
+                    format = "duration-go")
             String ttl,
 
+            @Doc("At most one JWT is issued for a user and this key, ever; later calls get its metadata "
+                    + "with `code` secret_already_delivered.")
             @Size(min = 1, max = 255, message = "1 to 255 characters")
             String issueKey) {}
 
     /** What to issue in the place of what was issued before. */
+    @Schema(input = true)
     public record RotateCredentialRequest(
+            @Doc(value = "Without it a key is made.", pattern = "^U[A-Z2-7]{55}$", maxLength = 56)
             @Pattern(regexp = Names.USER_KEY, message = Names.USER_KEY_RULE)
             String publicKey,
 
+            @Doc(value = "A duration such as \"90s\", \"15m\", \"72h\", \"1h30m\".", format = "duration-go")
             String ttl,
+
+            @Doc(
+                    value = "How long what was issued before stays good; default 0s, at most 720h. A duration such as"
+                            + " \"90s\", \"15m\", \"72h\", \"1h30m\".",
+                    format = "duration-go")
             String overlap,
 
+            @Doc("At most one JWT is issued for a user and this key, ever; later calls get its metadata "
+                    + "with `code` secret_already_delivered.")
             @Size(min = 1, max = 255, message = "1 to 255 characters")
             String issueKey) {}
 
     /** A user and its first JWT in one step. */
+    @Schema(input = true, example = "{\"name\": \"first-app\"}")
     public record CredentialCreate(
-            @NotNull(message = "a name is needed") @Pattern(regexp = Names.USER, message = Names.USER_RULE)
+            @Doc(schema = "UserName")
+            @NotNull(message = "a name is needed")
+            @Pattern(regexp = Names.USER, message = Names.USER_RULE)
             String name,
 
+            @Nullable @Doc(value = "Default: the account's group `default`.", id = "skg")
             String signingKeyGroupId,
+
+            @Nullable @Doc(value = "The user's own rates, which hold beside the account's.", schema = "RateLimitsPatch")
             JsonNode rateLimits,
 
+            @Nullable
+            @Doc(
+                    value = "Public user nkey (U…) whose seed stays with you. Left out: a key is made and its seed is"
+                            + " in `creds`, once.",
+                    pattern = "^U[A-Z2-7]{55}$")
             @Pattern(regexp = Names.USER_KEY, message = Names.USER_KEY_RULE)
             String publicKey,
 
+            @Nullable
+            @Doc(
+                    value =
+                            "Default 2160h (90 d), 1m to 8760h. A duration such as \"90s\", \"15m\", \"72h\", \"1h30m\".",
+                    format = "duration-go")
             String ttl) {}
 
     /** The one answer that may hold a seed. */
-    public record IssueResult(CredentialViews.Issuance issuance, String jwt, String creds, String code) {
+    @Schema
+    public record IssueResult(
+            CredentialViews.Issuance issuance,
+
+            @Nullable @Doc("The user's JWT. Null in a replay.")
+            String jwt,
+
+            @Nullable
+            @Doc("Whole text of a .creds file with the seed; only in this answer. Null when the key is "
+                    + "yours, and in a replay.")
+            String creds,
+
+            @Nullable @Doc(value = "`secret_already_delivered` in a replay.", values = "secret_already_delivered")
+            String code) {
         static IssueResult of(Issuing.Result result) {
             return new IssueResult(
                     result.issuance(), result.jwt(), result.creds(), result.jwt() == null ? DELIVERED : null);
@@ -175,8 +263,17 @@ public class CredentialResource {
     }
 
     /** The other answer that may hold a seed. */
+    @Schema
     public record CredentialResult(
-            CredentialViews.User user, CredentialViews.Issuance issuance, String jwt, String creds, String code) {
+            CredentialViews.User user,
+            CredentialViews.Issuance issuance,
+            @Nullable String jwt,
+
+            @Nullable @Doc("Whole text of a .creds file with the seed; only in this answer.")
+            String creds,
+
+            @Nullable @Doc(values = "secret_already_delivered")
+            String code) {
         @Override
         public String toString() {
             return "CredentialResult[" + issuance.id() + "]";
@@ -186,6 +283,7 @@ public class CredentialResource {
     @GET
     @Requires(Permission.CREDENTIALS_READ)
     @Path("/accounts/{account}/users")
+    @Endpoint(id = "listUsers", summary = "List users")
     public Paging.Page<CredentialViews.User> list(
             @PathParam("account") String account, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
         Window window = paging.window(uri);
@@ -204,44 +302,49 @@ public class CredentialResource {
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/accounts/{account}/users")
     @Consumes("application/json")
-    public Response create(@PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        UserCreate form = bodies.read(body, UserCreate.class);
+    @Endpoint(id = "createUser", summary = "Create a user", parameters = "IdemKey")
+    @Returns(status = 201)
+    public RestResponse<CredentialViews.User> create(
+            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<UserCreate> body) {
+        UserCreate form = body.read();
         Users.Settings settings = new Users.Settings(
                 form.name(), form.signingKeyGroupId(), form.disabled(), form.jwtTtl(), form.tags(), form.rateLimits());
         Function<Scope, Outcome<CredentialViews.User>> work =
                 scope -> Outcome.created(views.user(userChanges.create(scope, account, settings)));
-        return commands.create(account, dryRun, body, "/v1/users/", work);
+        return commands.create(account, dryRun, body.bytes(), "/v1/users/", work);
     }
 
     @GET
     @Requires(Permission.CREDENTIALS_READ)
     @Path("/users/{user}")
-    public Response get(@PathParam("user") String id) {
-        return Etags.answer(tenancy.onResource(request.principal(), id, scope -> views.user(users.get(scope, id))));
+    @Endpoint(id = "getUser", summary = "Read a user")
+    public RestResponse<CredentialViews.User> get(@PathParam("user") String id) {
+        return Etags.ok(tenancy.onResource(request.principal(), id, scope -> views.user(users.get(scope, id))));
     }
 
     @PATCH
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/users/{user}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(
+    @Endpoint(id = "updateUser", summary = "Change a user", parameters = "IfMatchRequired")
+    public RestResponse<CredentialViews.User> update(
             @PathParam("user") String id,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        ObjectNode raw = bodies.object(body);
-        UserPatch patch = bodies.read(body, UserPatch.class);
+            Body<UserPatch> body) {
+        ObjectNode raw = body.object();
+        UserPatch patch = body.read();
         Function<Scope, Outcome<CredentialViews.User>> work =
                 scope -> userChanges.update(scope, id, ifMatch, raw, patch);
         if (dryRun) {
-            return Response.ok(dryRuns.of(id, work)).build();
+            return DryRuns.answer(dryRuns.of(id, work));
         }
         Outcome<CredentialViews.User> outcome = tenancy.onResource(request.principal(), id, work);
         if (patch.disabled() != null) {
             // Also when nothing changed: an earlier call may have ended before account-service was told.
             enforceDisabled(id);
         }
-        return Etags.answer(outcome.after());
+        return Etags.ok(outcome.after());
     }
 
     private void enforceDisabled(String id) {
@@ -254,13 +357,14 @@ public class CredentialResource {
     @DELETE
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/users/{user}")
-    public Response delete(
+    @Endpoint(id = "deleteUser", summary = "Delete a user and revoke what was issued", parameters = "IfMatchRequired")
+    public RestResponse<Object> delete(
             @PathParam("user") String id,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun) {
         Function<Scope, Outcome<CredentialViews.User>> work = scope -> userChanges.delete(scope, id, ifMatch);
         if (dryRun) {
-            return Response.ok(dryRuns.of(id, work)).build();
+            return DryRuns.answer(dryRuns.of(id, work));
         }
         CredentialViews.User user =
                 tenancy.onResource(request.principal(), id, work).before();
@@ -269,29 +373,31 @@ public class CredentialResource {
             userChanges.bury(scope, id, revoked);
             return null;
         });
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     @POST
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/users/{user}/actions/issue")
     @Consumes("application/json")
-    public Response issue(@PathParam("user") String id, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        IssueRequest form = bodies.read(body, IssueRequest.class);
+    @Endpoint(id = "issueCredential", summary = "Issue a JWT to a user", parameters = "IdemKeyRequired")
+    @Returns(status = 201, headers = "Location")
+    public RestResponse<IssueResult> issue(
+            @PathParam("user") String id, @QueryParam("dry_run") boolean dryRun, Body<IssueRequest> body) {
+        IssueRequest form = body.read();
         Issuing.Wish wish = new Issuing.Wish(form.publicKey(), Issuing.ttl(form.ttl()), form.issueKey());
         if (dryRun) {
             return planned(id, wish);
         }
-        return idempotency.onceRequired(body, () -> issued(id, issuing.issue(id, wish)));
+        return idempotency.onceRequired(body.bytes(), () -> issued(id, issuing.issue(id, wish)));
     }
 
-    private Response planned(String id, Issuing.Wish wish) {
-        return Response.ok(dryRuns.of(id, scope -> Outcome.created(issuing.planned(scope, id, wish))))
-                .build();
+    private <T> RestResponse<T> planned(String id, Issuing.Wish wish) {
+        return DryRuns.answer(dryRuns.of(id, scope -> Outcome.created(issuing.planned(scope, id, wish))));
     }
 
-    private static Idempotency.Answer issued(String id, Issuing.Result result) {
-        return new Idempotency.Answer(
+    private static Idempotency.Answer<IssueResult> issued(String id, Issuing.Result result) {
+        return new Idempotency.Answer<>(
                 201,
                 IssueResult.of(result),
                 new IssueResult(result.issuance(), null, null, DELIVERED),
@@ -303,8 +409,16 @@ public class CredentialResource {
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/users/{user}/actions/rotate")
     @Consumes("application/json")
-    public Response rotate(@PathParam("user") String id, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        RotateCredentialRequest form = bodies.read(body, RotateCredentialRequest.class);
+    @Endpoint(
+            id = "rotateCredential",
+            summary = "Issue a new JWT and revoke the earlier ones after an overlap",
+            parameters = "IdemKeyRequired")
+    @Returns(
+            status = 201,
+            headers = {"ETag", "Location"})
+    public RestResponse<IssueResult> rotate(
+            @PathParam("user") String id, @QueryParam("dry_run") boolean dryRun, Body<RotateCredentialRequest> body) {
+        RotateCredentialRequest form = body.read();
         Issuing.Wish wish = new Issuing.Wish(form.publicKey(), Issuing.ttl(form.ttl()), form.issueKey());
         Duration overlap = form.overlap() == null
                 ? Duration.ZERO
@@ -312,7 +426,7 @@ public class CredentialResource {
         if (dryRun) {
             return planned(id, wish);
         }
-        return idempotency.onceRequired(body, () -> {
+        return idempotency.onceRequired(body.bytes(), () -> {
             List<String> earlier = issuing.openOf(id);
             Issuing.Result result = issuing.issue(id, wish);
             if (result.jwt() != null) {
@@ -337,14 +451,22 @@ public class CredentialResource {
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/users/{user}/actions/revoke")
     @Consumes("application/json")
-    public Response revoke(@PathParam("user") String id, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        String reason = bodies.read(body, RevokeRequest.class).text();
+    @Endpoint(
+            id = "revokeUser",
+            summary = "Revoke everything issued to a user",
+            description =
+                    "Live connections are closed within seconds. The user can be issued to again, with a new key.",
+            parameters = "IdemKey")
+    public RestResponse<CredentialViews.User> revoke(
+            @PathParam("user") String id,
+            @QueryParam("dry_run") boolean dryRun,
+            @Doc(optional = true) Body<RevokeRequest> body) {
+        String reason = body.read().text();
         List<String> open = issuing.openOf(id);
         if (dryRun) {
-            return Response.ok(DryRuns.action(Map.of("credentials", (long) open.size())))
-                    .build();
+            return DryRuns.answer(DryRuns.action(Map.of("credentials", (long) open.size())));
         }
-        return idempotency.once(body, () -> {
+        return idempotency.once(body.bytes(), () -> {
             String account = tenancy.onResource(request.principal(), id, scope -> users.get(scope, id).accountId);
             int revoked = revoking.revoke("credential.revoke", account, open, reason);
             CredentialViews.User user = tenancy.onResource(request.principal(), id, scope -> {
@@ -359,7 +481,7 @@ public class CredentialResource {
                         Map.of("user", row.name, "issuances", revoked, "reason", reason));
                 return views.user(row);
             });
-            return new Idempotency.Answer(200, user, user, user.etag(), null);
+            return new Idempotency.Answer<>(200, user, user, user.etag(), null);
         });
     }
 
@@ -367,25 +489,28 @@ public class CredentialResource {
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/accounts/{account}/credentials")
     @Consumes("application/json")
-    public Response createCredential(
-            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        CredentialCreate form = bodies.read(body, CredentialCreate.class);
+    @Endpoint(
+            id = "createCredential",
+            summary = "Create a user and issue to it in one step",
+            parameters = "IdemKeyRequired")
+    @Returns(status = 201, headers = "Location")
+    public RestResponse<CredentialResult> createCredential(
+            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<CredentialCreate> body) {
+        CredentialCreate form = body.read();
         Issuing.Wish wish = new Issuing.Wish(form.publicKey(), Issuing.ttl(form.ttl()), null);
         Users.Settings settings =
                 new Users.Settings(form.name(), form.signingKeyGroupId(), null, null, null, form.rateLimits());
         if (dryRun) {
             DryRuns.requireKey(KeyType.USER, "public_key", wish.publicKey());
-            return Response.ok(dryRuns.of(
-                            account,
-                            scope -> Outcome.created(views.user(userChanges.create(scope, account, settings)))))
-                    .build();
+            return DryRuns.answer(dryRuns.of(
+                    account, scope -> Outcome.created(views.user(userChanges.create(scope, account, settings)))));
         }
-        return idempotency.onceRequired(body, () -> {
+        return idempotency.onceRequired(body.bytes(), () -> {
             // A user whose first issuance fails stays: it is shown with a failed issuance, and can be issued to again.
             String user = tenancy.onResource(
                     request.principal(), account, scope -> userChanges.create(scope, account, settings).id);
             Issuing.Result result = issuing.issue(user, wish);
-            return new Idempotency.Answer(
+            return new Idempotency.Answer<>(
                     201,
                     new CredentialResult(result.user(), result.issuance(), result.jwt(), result.creds(), null),
                     new CredentialResult(result.user(), result.issuance(), null, null, DELIVERED),

@@ -1,13 +1,16 @@
 package io.penstock.controlplane.provisioning.credential;
 
 import io.penstock.claims.RateLimits;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.account.Accounts;
 import io.penstock.controlplane.tenants.account.SyncView;
 import io.penstock.controlplane.tenants.group.GroupEntity;
 import io.penstock.controlplane.tenants.group.GroupRepository;
 import io.penstock.controlplane.tenants.group.ScopeTemplate;
+import io.penstock.support.web.Etags;
+import jakarta.annotation.Nullable;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Instant;
@@ -42,14 +45,15 @@ public class CredentialViews {
     }
 
     /** A signing-key group. */
+    @Schema
     public record SigningKeyGroup(
-            String id,
-            String accountId,
-            String name,
+            @Doc(id = "skg") String id,
+            @Doc(id = "acct") String accountId,
+            @Doc(schema = "Slug") String name,
             String description,
             ScopeTemplate template,
-            String publicKey,
-            Long version,
+            @Nullable @Doc("Current signing key (A…).") String publicKey,
+            @Nullable Long version,
             long userCount,
             SyncView sync,
             Instant createdAt,
@@ -58,45 +62,69 @@ public class CredentialViews {
             implements Shown {}
 
     /** A user. */
+    @Schema
     public record User(
-            String id,
-            String accountId,
-            String signingKeyGroupId,
+            @Doc(id = "usr") String id,
+            @Doc(id = "acct") String accountId,
+            @Doc(id = "skg") String signingKeyGroupId,
             String signingKeyGroupName,
-            String name,
+            @Doc(schema = "UserName") String name,
+
+            @Doc("No JWT is good or issued while true; those issued before are good again afterwards.")
             boolean disabled,
+
+            @Nullable
+            @Doc(
+                    value = "Life of a JWT when an issue does not say; null is 2160h. A duration such as \"90s\", "
+                            + "\"15m\", \"72h\", \"1h30m\".",
+                    format = "duration-go")
             String jwtTtl,
+
+            @Doc(
+                    value =
+                            "Such as `team:red`, for `{{tag(team)}}` in the group's template. They go into the next JWT.",
+                    maxItems = 64,
+                    maxLength = 256)
             List<String> tags,
+
+            @Doc(
+                    value = "The user's own rates, which hold beside the account's. They go into the next JWT.",
+                    schema = "RateLimits")
             RateLimits rateLimits,
-            String state,
+
+            @Doc(values = {"active", "disabled", "revoked"}) String state,
             long issuanceCount,
-            Instant lastIssuedAt,
-            Instant expiresAt,
-            Instant lastConnectedAt,
+            @Nullable Instant lastIssuedAt,
+            @Nullable @Doc("Latest end of what was issued.") Instant expiresAt,
+            @Nullable Instant lastConnectedAt,
             Instant createdAt,
             Instant updatedAt,
             String etag)
             implements Shown {}
 
     /** An issuance. */
+    @Schema
     public record Issuance(
-            String id,
-            String accountId,
-            String userId,
+            @Doc(id = "iss") String id,
+            @Doc(id = "acct") String accountId,
+            @Doc(id = "usr") String userId,
             String userName,
-            String signingKeyGroupId,
-            String userPublicKey,
-            String jti,
+            @Doc(id = "skg") String signingKeyGroupId,
+            @Nullable @Doc("U…") String userPublicKey,
+            @Nullable String jti,
+
+            @Doc(values = {"pending", "active", "expired", "revoked", "failed"})
             String state,
-            String channel,
-            String issuedBy,
+
+            @Doc(values = {"console", "api"}) String channel,
+            @Doc("Person who asked.") String issuedBy,
             Instant issuedAt,
-            Instant expiresAt,
-            Instant revokedAt,
-            Instant revokeAt,
-            String issueKey,
-            Instant firstConnectedAt,
-            Instant lastConnectedAt) {}
+            @Nullable Instant expiresAt,
+            @Nullable Instant revokedAt,
+            @Nullable @Doc("When a rotation revokes it.") Instant revokeAt,
+            @Nullable String issueKey,
+            @Nullable Instant firstConnectedAt,
+            @Nullable Instant lastConnectedAt) {}
 
     List<SigningKeyGroup> groups(List<GroupEntity> rows) {
         Map<String, Long> counts =

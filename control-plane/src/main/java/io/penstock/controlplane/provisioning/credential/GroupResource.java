@@ -4,16 +4,18 @@ import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.clients.command.Outcome;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
@@ -26,6 +28,9 @@ import io.penstock.controlplane.tenants.group.GroupEntity;
 import io.penstock.controlplane.tenants.group.GroupRepository;
 import io.penstock.controlplane.tenants.group.ScopeTemplate;
 import io.penstock.controlplane.tenants.group.TemplateCheck;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
@@ -41,16 +46,17 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Signing-key groups. */
 @Path("/v1")
+@Tag("credentials")
 @Produces("application/json")
 @RunOnVirtualThread
 public class GroupResource {
@@ -71,7 +77,6 @@ public class GroupResource {
     private final Commands commands;
     private final DryRuns dryRuns;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
     private final Audit audit;
     private final Clock clock;
@@ -91,7 +96,6 @@ public class GroupResource {
             Commands commands,
             DryRuns dryRuns,
             Paging paging,
-            Bodies bodies,
             Idempotency idempotency,
             Audit audit,
             Clock clock) {
@@ -109,24 +113,20 @@ public class GroupResource {
         this.commands = commands;
         this.dryRuns = dryRuns;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
         this.audit = audit;
         this.clock = clock;
     }
 
     /** A new group. */
+    @Schema(
+            input = true,
+            example = "{\"name\": \"workers\", \"description\": \"Order workers\", \"template\": "
+                    + "{\"publish\": {\"allow\": [\"orders.done.>\"], \"deny\": []}, \"subscribe\": "
+                    + "{\"allow\": [\"orders.>\", \"_INBOX.>\"], \"deny\": []}}}")
     public record SigningKeyGroupCreate(
-            @NotNull(message = "a name is needed") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
-            String name,
-
-            @Size(max = 500, message = "at most 500 characters")
-            String description,
-
-            ScopeTemplate template) {}
-
-    /** What may be changed. A template replaces the whole template. */
-    public record SigningKeyGroupPatch(
+            @Doc(schema = "Slug")
+            @NotNull(message = "a name is needed")
             @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
             String name,
 
@@ -135,12 +135,30 @@ public class GroupResource {
 
             ScopeTemplate template) {}
 
+    /** What may be changed. A template replaces the whole template. */
+    @Schema(input = true)
+    public record SigningKeyGroupPatch(
+            @Doc(schema = "Slug") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
+            String name,
+
+            @Size(max = 500, message = "at most 500 characters")
+            String description,
+
+            ScopeTemplate template) {}
+
     /** How long JWTs of the previous key stay good. */
-    public record RotateKeyRequest(String overlap) {}
+    @Schema(input = true)
+    public record RotateKeyRequest(
+            @Doc(
+                    value = "How long JWTs signed with the previous key stay good; default 72h, at most 8760h. A "
+                            + "duration such as \"90s\", \"15m\", \"72h\", \"1h30m\".",
+                    format = "duration-go")
+            String overlap) {}
 
     @GET
     @Requires(Permission.SIGNING_KEYS_READ)
     @Path("/accounts/{account}/signing-key-groups")
+    @Endpoint(id = "listSigningKeyGroups", summary = "List signing-key groups")
     public Paging.Page<CredentialViews.SigningKeyGroup> list(
             @PathParam("account") String account, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
         Window window = paging.window(uri);
@@ -156,22 +174,28 @@ public class GroupResource {
     @Requires(Permission.SIGNING_KEYS_WRITE)
     @Path("/accounts/{account}/signing-key-groups")
     @Consumes("application/json")
-    public Response create(@PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        SigningKeyGroupCreate form = bodies.read(body, SigningKeyGroupCreate.class);
+    @Endpoint(id = "createSigningKeyGroup", summary = "Create a signing-key group", parameters = "IdemKey")
+    @Returns(status = 201)
+    public RestResponse<CredentialViews.SigningKeyGroup> create(
+            @PathParam("account") String account,
+            @QueryParam("dry_run") boolean dryRun,
+            Body<SigningKeyGroupCreate> body) {
+        SigningKeyGroupCreate form = body.read();
         check.validate(form.template());
         Function<Scope, Outcome<CredentialViews.SigningKeyGroup>> work = scope -> {
             accounts.get(scope, account);
             return Outcome.created(views.group(factory.createGroup(
                     scope, account, factory.nextGroupId(), form.name(), form.description(), form.template())));
         };
-        return commands.create(account, dryRun, body, "/v1/signing-key-groups/", work);
+        return commands.create(account, dryRun, body.bytes(), "/v1/signing-key-groups/", work);
     }
 
     @GET
     @Requires(Permission.SIGNING_KEYS_READ)
     @Path("/signing-key-groups/{group}")
-    public Response get(@PathParam("group") String id) {
-        return Etags.answer(tenancy.onResource(
+    @Endpoint(id = "getSigningKeyGroup", summary = "Read a signing-key group")
+    public RestResponse<CredentialViews.SigningKeyGroup> get(@PathParam("group") String id) {
+        return Etags.ok(tenancy.onResource(
                 request.principal(), id, scope -> views.group(load(scope, id, Permission.SIGNING_KEYS_READ))));
     }
 
@@ -179,12 +203,18 @@ public class GroupResource {
     @Requires(Permission.SIGNING_KEYS_WRITE)
     @Path("/signing-key-groups/{group}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(
+    @Endpoint(
+            id = "updateSigningKeyGroup",
+            summary = "Change a signing-key group",
+            description = "A changed template closes the connections of the group's users; clients reconnect with "
+                    + "the new rights.",
+            parameters = "IfMatchRequired")
+    public RestResponse<CredentialViews.SigningKeyGroup> update(
             @PathParam("group") String id,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        SigningKeyGroupPatch patch = bodies.read(body, SigningKeyGroupPatch.class);
+            Body<SigningKeyGroupPatch> body) {
+        SigningKeyGroupPatch patch = body.read();
         check.validate(patch.template());
         Function<Scope, Outcome<CredentialViews.SigningKeyGroup>> work = scope -> change(scope, id, ifMatch, patch);
         return commands.update(id, dryRun, work);
@@ -227,21 +257,22 @@ public class GroupResource {
     @Requires(Permission.SIGNING_KEYS_WRITE)
     @Path("/signing-key-groups/{group}/actions/rotate")
     @Consumes("application/json")
-    public Response rotate(@PathParam("group") String id, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        RotateKeyRequest form = bodies.read(body, RotateKeyRequest.class);
+    @Endpoint(id = "rotateSigningKey", summary = "Make a new signing key", parameters = "IdemKey")
+    public RestResponse<CredentialViews.SigningKeyGroup> rotate(
+            @PathParam("group") String id, @QueryParam("dry_run") boolean dryRun, Body<RotateKeyRequest> body) {
+        RotateKeyRequest form = body.read();
         Duration overlap = form.overlap() == null
                 ? DEFAULT_OVERLAP
                 : Issuing.span("overlap", form.overlap(), Duration.ZERO, LONGEST_OVERLAP, "from 0s to 8760h");
         CredentialViews.SigningKeyGroup before = tenancy.onResource(
                 request.principal(), id, scope -> views.group(load(scope, id, Permission.SIGNING_KEYS_WRITE)));
         if (dryRun) {
-            return Response.ok(DryRuns.action(
-                            Map.of("users", before.userCount()),
-                            "JWTs signed with the present key are good for another " + overlap.toHours()
-                                    + " hours; issue new ones before that."))
-                    .build();
+            return DryRuns.answer(DryRuns.action(
+                    Map.of("users", before.userCount()),
+                    "JWTs signed with the present key are good for another " + overlap.toHours()
+                            + " hours; issue new ones before that."));
         }
-        return idempotency.once(body, () -> {
+        return idempotency.once(body.bytes(), () -> {
             accountService.rotateGroup(
                     new AccountService.Reason(
                             request.principal().userId(), "signing_key_group.rotate", request.requestId()),
@@ -258,21 +289,24 @@ public class GroupResource {
                         Map.of("name", row.name, "overlap_seconds", overlap.toSeconds()));
                 return views.group(row);
             });
-            return new Idempotency.Answer(200, group, group, group.etag(), null);
+            return new Idempotency.Answer<>(200, group, group, group.etag(), null);
         });
     }
 
     @DELETE
     @Requires(Permission.SIGNING_KEYS_WRITE)
     @Path("/signing-key-groups/{group}")
-    public Response delete(
+    @Endpoint(
+            id = "deleteSigningKeyGroup",
+            summary = "Delete a signing-key group without users",
+            parameters = "IfMatchRequired")
+    public RestResponse<Object> delete(
             @PathParam("group") String id,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun) {
         GroupEntity group = tenancy.onResource(request.principal(), id, scope -> removable(scope, id, ifMatch));
         if (dryRun) {
-            return Response.ok(dryRuns.of(id, scope -> Outcome.deleted(views.group(removable(scope, id, ifMatch)))))
-                    .build();
+            return DryRuns.answer(dryRuns.of(id, scope -> Outcome.deleted(views.group(removable(scope, id, ifMatch)))));
         }
         // The keys go first: a row without keys can be deleted again, keys without a row would sign unseen.
         accountService.deleteGroup(
@@ -287,7 +321,7 @@ public class GroupResource {
                     scope, "signing_key_group.deleted", "/v1/signing-key-groups/" + id, Map.of("name", group.name));
             return null;
         });
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     private GroupEntity removable(Scope scope, String id, String ifMatch) {

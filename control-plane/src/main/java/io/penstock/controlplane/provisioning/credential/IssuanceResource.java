@@ -1,11 +1,13 @@
 package io.penstock.controlplane.provisioning.credential;
 
 import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
@@ -20,13 +22,14 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.List;
 import java.util.Map;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** The ledger of what was issued. */
 @Path("/v1")
+@Tag("credentials")
 @Produces("application/json")
 @RunOnVirtualThread
 public class IssuanceResource {
@@ -39,7 +42,6 @@ public class IssuanceResource {
     private final LedgerMirror ledger;
     private final CredentialViews views;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
     private final Audit audit;
 
@@ -53,7 +55,6 @@ public class IssuanceResource {
             LedgerMirror ledger,
             CredentialViews views,
             Paging paging,
-            Bodies bodies,
             Idempotency idempotency,
             Audit audit) {
         this.request = request;
@@ -65,7 +66,6 @@ public class IssuanceResource {
         this.ledger = ledger;
         this.views = views;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
         this.audit = audit;
     }
@@ -73,6 +73,7 @@ public class IssuanceResource {
     @GET
     @Requires(Permission.CREDENTIALS_READ)
     @Path("/issuances/{issuance}")
+    @Endpoint(id = "getIssuance", summary = "Get an issuance")
     public CredentialViews.Issuance issuance(@PathParam("issuance") String id) {
         return tenancy.onResource(request.principal(), id, scope -> views.issuance(issuances.get(scope, id)));
     }
@@ -81,15 +82,15 @@ public class IssuanceResource {
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/issuances/{issuance}/actions/revoke")
     @Consumes("application/json")
-    public Response revokeIssuance(
-            @PathParam("issuance") String id, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        String reason = bodies.read(body, RevokeRequest.class).text();
+    @Endpoint(id = "revokeIssuance", summary = "Revoke the key of one issuance", parameters = "IdemKey")
+    public RestResponse<CredentialViews.Issuance> revokeIssuance(
+            @PathParam("issuance") String id, @QueryParam("dry_run") boolean dryRun, Body<RevokeRequest> body) {
+        String reason = body.read().text();
         IssuanceEntity row = tenancy.onResource(request.principal(), id, scope -> issuances.get(scope, id));
         if (dryRun) {
-            return Response.ok(DryRuns.action(Map.of("credentials", "issued".equals(row.state) ? 1L : 0L)))
-                    .build();
+            return DryRuns.answer(DryRuns.action(Map.of("credentials", "issued".equals(row.state) ? 1L : 0L)));
         }
-        return idempotency.once(body, () -> {
+        return idempotency.once(body.bytes(), () -> {
             int revoked = revoking.revoke("credential.revoke", row.accountId, List.of(id), reason);
             CredentialViews.Issuance issuance = tenancy.onResource(request.principal(), id, scope -> {
                 audit.success(
@@ -99,13 +100,14 @@ public class IssuanceResource {
                         Map.of("user", row.userName, "issuances", revoked, "reason", reason));
                 return views.issuance(issuances.get(scope, id));
             });
-            return new Idempotency.Answer(200, issuance, issuance, null, null);
+            return new Idempotency.Answer<>(200, issuance, issuance, null, null);
         });
     }
 
     @GET
     @Requires(Permission.CREDENTIALS_READ)
     @Path("/users/{user}/issuances")
+    @Endpoint(id = "listUserIssuances", summary = "Issuances of a user")
     public Paging.Page<CredentialViews.Issuance> ofUser(@PathParam("user") String id, @Context UriInfo uri) {
         Window window = paging.window(uri);
         UserEntity user = tenancy.onResource(request.principal(), id, scope -> users.get(scope, id));
@@ -120,6 +122,7 @@ public class IssuanceResource {
     @GET
     @Requires(Permission.CREDENTIALS_READ)
     @Path("/accounts/{account}/issuances")
+    @Endpoint(id = "listAccountIssuances", summary = "Issuances of an account")
     public Paging.Page<CredentialViews.Issuance> ofAccount(@PathParam("account") String id, @Context UriInfo uri) {
         Window window = paging.window(uri);
         String org = tenancy.onResource(request.principal(), id, scope -> accounts.get(scope, id).orgId);

@@ -3,20 +3,26 @@ package io.penstock.controlplane.provisioning.credential;
 import io.penstock.claims.KeyType;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
-import io.penstock.support.web.ApiJson;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountRepository;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.ApiJson;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Size;
@@ -29,16 +35,17 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Revocations of user keys, as account-service has them. */
 @Path("/v1/accounts/{account}/revocations")
+@Tag("credentials")
 @Produces("application/json")
 @RunOnVirtualThread
 public class RevocationResource {
@@ -51,7 +58,6 @@ public class RevocationResource {
     private final AccountService accountService;
     private final Audit audit;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
     private final Clock clock;
 
@@ -63,7 +69,6 @@ public class RevocationResource {
             AccountService accountService,
             Audit audit,
             Paging paging,
-            Bodies bodies,
             Idempotency idempotency,
             Clock clock) {
         this.request = request;
@@ -73,27 +78,39 @@ public class RevocationResource {
         this.accountService = accountService;
         this.audit = audit;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
         this.clock = clock;
     }
 
     /** A revocation as it is shown. */
+    @Schema
     public record Revocation(
-            String accountId, String publicKey, Instant before, String reason, Instant createdAt, Instant validUntil) {}
+            @Doc(id = "acct") String accountId,
+            @Doc("A public user nkey, or * for all users.") String publicKey,
+            @Doc("JWTs issued until then are void.") Instant before,
+            String reason,
+            Instant createdAt,
+
+            @Nullable
+            @Doc("Until then a JWT is known that would be good again without this revocation; null when " + "none is.")
+            Instant validUntil) {}
 
     /** A new revocation. */
+    @Schema(input = true)
     public record RevocationCreate(
-            @NotNull(message = "a key is needed") @Pattern(regexp = KEY, message = "a public user nkey, or *")
+            @Doc(value = "A public user nkey, or * for all users.", pattern = "^(\\*|U[A-Z2-7]{55})$")
+            @NotNull(message = "a key is needed")
+            @Pattern(regexp = KEY, message = "a public user nkey, or *")
             String publicKey,
 
-            Instant before,
+            @Doc("Default: now. Not in the future.") Instant before,
 
             @Size(max = 500, message = "at most 500 characters")
             String reason) {}
 
     @GET
     @Requires(Permission.CREDENTIALS_READ)
+    @Endpoint(id = "listRevocations", summary = "List revocations in force")
     public Paging.Page<Revocation> list(@PathParam("account") String account, @Context UriInfo uri) {
         Window window = paging.window(uri);
         check(account);
@@ -107,8 +124,13 @@ public class RevocationResource {
     @POST
     @Requires(Permission.CREDENTIALS_WRITE)
     @Consumes("application/json")
-    public Response create(@PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        RevocationCreate form = bodies.read(body, RevocationCreate.class);
+    @Endpoint(id = "createRevocation", summary = "Revoke JWTs of a user key", parameters = "IdemKey")
+    @Returns(
+            status = 201,
+            headers = {"ETag", "Location"})
+    public RestResponse<Revocation> create(
+            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<RevocationCreate> body) {
+        RevocationCreate form = body.read();
         if (form.before() != null && form.before().isAfter(clock.instant())) {
             throw ProblemException.invalidField(
                     ErrorCode.VALIDATION_FAILED, "before", "past", "a time that is not in the future");
@@ -117,10 +139,10 @@ public class RevocationResource {
         if (dryRun) {
             DryRuns.requireKey(KeyType.USER, "public_key", "*".equals(form.publicKey()) ? null : form.publicKey());
             long going = voided(account, form.publicKey(), form.before()).size();
-            return Response.ok(DryRuns.action(Map.of("credentials", going), "Connections with these JWTs are closed."))
-                    .build();
+            return DryRuns.answer(
+                    DryRuns.action(Map.of("credentials", going), "Connections with these JWTs are closed."));
         }
-        return idempotency.once(body, () -> {
+        return idempotency.once(body.bytes(), () -> {
             String reason = form.reason() == null ? "" : form.reason();
             Instant before =
                     accountService.revoke(why("revocation.create"), account, form.publicKey(), reason, form.before());
@@ -145,6 +167,7 @@ public class RevocationResource {
     @GET
     @Requires(Permission.CREDENTIALS_READ)
     @Path("/{nkey}")
+    @Endpoint(id = "getRevocation", summary = "Get a revocation")
     public Revocation get(@PathParam("account") String account, @PathParam("nkey") String key) {
         check(account);
         return view(account, find(account, key));
@@ -154,7 +177,8 @@ public class RevocationResource {
     @DELETE
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/{nkey}")
-    public Response delete(
+    @Endpoint(id = "deleteRevocation", summary = "Take a revocation back; refused while a JWT would be good again")
+    public RestResponse<Object> delete(
             @PathParam("account") String account,
             @PathParam("nkey") String key,
             @QueryParam("dry_run") boolean dryRun) {
@@ -168,14 +192,14 @@ public class RevocationResource {
                     .param("valid_until", ApiJson.format(there.validUntil()));
         }
         if (dryRun) {
-            return Response.ok(DryRuns.action(Map.of())).build();
+            return DryRuns.answer(DryRuns.action(Map.of()));
         }
         accountService.liftRevocation(why("revocation.delete"), account, key);
         tenancy.onResource(request.principal(), account, scope -> {
             audit.success(scope, "revocation.deleted", path(account, key), Map.of());
             return null;
         });
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     private void check(String account) {

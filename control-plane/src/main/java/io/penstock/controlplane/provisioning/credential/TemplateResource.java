@@ -1,8 +1,11 @@
 package io.penstock.controlplane.provisioning.credential;
 
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
-import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountRepository;
@@ -19,6 +22,7 @@ import jakarta.ws.rs.Produces;
 
 /** Shows the subjects that a template's presets compile to, before a group has it. */
 @Path("/v1/accounts/{account}/signing-key-groups/actions/check")
+@Tag("credentials")
 @Produces("application/json")
 @RunOnVirtualThread
 public class TemplateResource {
@@ -27,29 +31,24 @@ public class TemplateResource {
     private final AccountRepository accounts;
     private final TemplateCheck check;
     private final GroupScopes scopes;
-    private final Bodies bodies;
 
     TemplateResource(
-            RequestInfo request,
-            Tenancy tenancy,
-            AccountRepository accounts,
-            TemplateCheck check,
-            GroupScopes scopes,
-            Bodies bodies) {
+            RequestInfo request, Tenancy tenancy, AccountRepository accounts, TemplateCheck check, GroupScopes scopes) {
         this.request = request;
         this.tenancy = tenancy;
         this.accounts = accounts;
         this.check = check;
         this.scopes = scopes;
-        this.bodies = bodies;
     }
 
     @POST
     @Requires(Permission.SIGNING_KEYS_WRITE)
     @Consumes("application/json")
-    public PermissionSet compile(@PathParam("account") String account, byte[] body) {
+    @Endpoint(id = "checkScopeTemplate", summary = "The subjects that a template allows, with its presets compiled")
+    @Returns(description = "The subjects. Nothing is stored.")
+    public PermissionSet compile(@PathParam("account") String account, Body<ScopeTemplate> body) {
         tenancy.onResource(request.principal(), account, scope -> accounts.get(scope, account));
-        ScopeTemplate template = bodies.read(body, ScopeTemplate.class);
+        ScopeTemplate template = body.read();
         check.validate(template);
         ScopeTemplate compiled = scopes.compiled(template);
         return new PermissionSet(compiled.publish(), compiled.subscribe(), compiled.responses());

@@ -2,6 +2,9 @@ package io.penstock.controlplane.provisioning.onboarding;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.RequestInfo;
@@ -12,6 +15,7 @@ import io.penstock.controlplane.provisioning.credential.LedgerMirror;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
@@ -28,6 +32,7 @@ import org.jboss.logging.Logger;
 
 /** The checklist of an account. Every step is a fact: of the ledger, of CONNECT as the broker reported it, of the streams. */
 @Path("/v1/accounts/{account}/onboarding")
+@Tag("accounts")
 @Produces("application/json")
 @RunOnVirtualThread
 public class OnboardingResource {
@@ -59,13 +64,21 @@ public class OnboardingResource {
     }
 
     /** A step and when it was done. */
-    public record OnboardingStep(boolean done, Instant at) {}
+    @Schema
+    public record OnboardingStep(boolean done, @Nullable Instant at) {}
 
     /** The first CONNECT. */
+    @Schema
     public record OnboardingConnected(
-            boolean done, Instant at, String clientLang, String clientVersion, String ip, String userName) {}
+            boolean done,
+            @Nullable Instant at,
+            @Nullable String clientLang,
+            @Nullable String clientVersion,
+            @Nullable String ip,
+            @Nullable String userName) {}
 
     /** The list. */
+    @Schema
     public record Onboarding(
             OnboardingStep credentialCreated,
             OnboardingConnected connected,
@@ -77,6 +90,7 @@ public class OnboardingResource {
 
     @GET
     @Requires(Permission.ACCOUNTS_READ)
+    @Endpoint(id = "getOnboarding", summary = "Onboarding checklist")
     public Onboarding get(@PathParam("account") String id) {
         AccountEntity account = tenancy.onResource(request.principal(), id, scope -> {
             AccountEntity row = accounts.get(scope, id);
@@ -92,6 +106,7 @@ public class OnboardingResource {
     @POST
     @Requires(Permission.ACCOUNTS_READ)
     @Path("/dismiss")
+    @Endpoint(id = "dismissOnboarding", summary = "Hide the checklist")
     public Onboarding dismiss(@PathParam("account") String id) {
         tenancy.onResource(request.principal(), id, scope -> {
             AccountEntity row = accounts.get(scope, id);

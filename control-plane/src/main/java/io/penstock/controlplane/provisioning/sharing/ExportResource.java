@@ -3,12 +3,16 @@ package io.penstock.controlplane.provisioning.sharing;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
@@ -16,7 +20,9 @@ import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.SyncView;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.Valid;
 import jakarta.validation.constraints.Max;
 import jakarta.validation.constraints.Min;
@@ -34,15 +40,16 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Exports of accounts. */
 @Path("/v1")
+@Tag("sharing")
 @Produces("application/json")
 @RunOnVirtualThread
 public class ExportResource {
@@ -57,7 +64,6 @@ public class ExportResource {
     private final AccountTouch accountTouch;
     private final Commands commands;
     private final Paging paging;
-    private final Bodies bodies;
 
     ExportResource(
             RequestInfo request,
@@ -67,8 +73,7 @@ public class ExportResource {
             Exports exports,
             AccountTouch accountTouch,
             Commands commands,
-            Paging paging,
-            Bodies bodies) {
+            Paging paging) {
         this.request = request;
         this.tenancy = tenancy;
         this.accounts = accounts;
@@ -77,31 +82,54 @@ public class ExportResource {
         this.accountTouch = accountTouch;
         this.commands = commands;
         this.paging = paging;
-        this.bodies = bodies;
     }
 
     /** Latency reports of a service. */
+    @Schema(input = true)
     public record ServiceLatency(
+            @Doc("Percent; 0 only for requests that ask by header.")
             @NotNull(message = "a percentage is needed")
             @Min(value = 0, message = "0 to 100 percent")
             @Max(value = 100, message = "0 to 100 percent")
             Integer sampling,
 
-            @NotNull(message = "a subject is needed") String subject) {}
+            @Doc(value = "Where the reports go.", maxLength = 255) @NotNull(message = "a subject is needed")
+            String subject) {}
 
     /** An export as it is shown. */
+    @Schema
     public record Export(
-            String id,
-            String accountId,
-            String name,
+            @Doc(id = "exp") String id,
+            @Doc(id = "acct") String accountId,
+            @Doc(schema = "Slug") String name,
+
+            @Doc(value = "May have wildcards.", maxLength = 255)
             String subject,
-            String type,
-            String description,
+
+            @Doc(values = {"stream", "service"}) String type,
+            @Doc(maxLength = 500) String description,
+
+            @Nullable
+            @Doc(
+                    value = "For services.",
+                    values = {"singleton", "stream", "chunked"})
             String responseType,
+
+            @Doc("Whether importers need a share; default true. Without it every account of this Penstock "
+                    + "that knows the account's key and the subject can import.")
             boolean tokenRequired,
+
+            @Doc(
+                    value = "Which token of the subject, from 1, is the importer's public key; 0 for none.",
+                    minimum = 0,
+                    maximum = 64)
             int accountTokenPosition,
-            ServiceLatency serviceLatency,
+
+            @Nullable ServiceLatency serviceLatency,
+
+            @Doc("Whether message traces go on into the account (services).")
             boolean allowTrace,
+
             boolean advertise,
             long shareCount,
             SyncView sync,
@@ -111,53 +139,88 @@ public class ExportResource {
             implements Shown {}
 
     /** A new export. */
+    @Schema(input = true)
     public record ExportCreate(
-            @NotNull(message = "a name is needed") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
+            @Doc(schema = "Slug")
+            @NotNull(message = "a name is needed")
+            @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
             String name,
 
-            @NotNull(message = "a subject is needed") String subject,
+            @Doc(value = "May have wildcards.", maxLength = 255) @NotNull(message = "a subject is needed")
+            String subject,
 
-            @NotNull(message = "a type is needed") @Pattern(regexp = "stream|service", message = "stream or service")
+            @Doc(values = {"stream", "service"})
+            @NotNull(message = "a type is needed")
+            @Pattern(regexp = "stream|service", message = "stream or service")
             String type,
 
             @Size(max = 500, message = "at most 500 characters")
             String description,
 
+            @Nullable
+            @Doc(
+                    value = "For services.",
+                    values = {"singleton", "stream", "chunked"})
             @Pattern(regexp = RESPONSE, message = RESPONSE_RULE)
             String responseType,
 
+            @Doc("Whether importers need a share; default true. Without it every account of this Penstock "
+                    + "that knows the account's key and the subject can import.")
             Boolean tokenRequired,
+
+            @Doc(
+                    value = "Which token of the subject, from 1, is the importer's public key; 0 for none.",
+                    minimum = 0,
+                    maximum = 64)
             Integer accountTokenPosition,
 
-            @Valid ServiceLatency serviceLatency,
+            @Nullable @Valid ServiceLatency serviceLatency,
 
+            @Doc("Whether message traces go on into the account (services).")
             Boolean allowTrace,
+
             Boolean advertise) {}
 
     /** What may be changed. */
+    @Schema(input = true, description = "Merge patch. Importers of a subject that is no longer there get nothing.")
     public record ExportPatch(
-            @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
+            @Doc(schema = "Slug") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
             String name,
 
+            @Doc(value = "May have wildcards.", maxLength = 255)
             String subject,
 
             @Size(max = 500, message = "at most 500 characters")
             String description,
 
+            @Nullable
+            @Doc(
+                    value = "For services.",
+                    values = {"singleton", "stream", "chunked"})
             @Pattern(regexp = RESPONSE, message = RESPONSE_RULE)
             String responseType,
 
+            @Doc("Whether importers need a share; default true. Without it every account of this Penstock "
+                    + "that knows the account's key and the subject can import.")
             Boolean tokenRequired,
+
+            @Doc(
+                    value = "Which token of the subject, from 1, is the importer's public key; 0 for none.",
+                    minimum = 0,
+                    maximum = 64)
             Integer accountTokenPosition,
 
-            @Valid ServiceLatency serviceLatency,
+            @Nullable @Valid ServiceLatency serviceLatency,
 
+            @Doc("Whether message traces go on into the account (services).")
             Boolean allowTrace,
+
             Boolean advertise) {}
 
     @GET
     @Requires(Permission.SHARING_READ)
     @Path("/accounts/{account}/exports")
+    @Endpoint(id = "listExports", summary = "List an exports")
     public Paging.Page<Export> list(
             @PathParam("account") String account, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
         Window window = paging.window(uri);
@@ -173,31 +236,35 @@ public class ExportResource {
     @Requires(Permission.SHARING_WRITE)
     @Path("/accounts/{account}/exports")
     @Consumes("application/json")
-    public Response create(@PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        ExportCreate form = bodies.read(body, ExportCreate.class);
+    @Endpoint(id = "createExport", summary = "Create an export", parameters = "IdemKey")
+    @Returns(status = 201)
+    public RestResponse<Export> create(
+            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<ExportCreate> body) {
+        ExportCreate form = body.read();
         Function<Scope, Outcome<Export>> work = scope -> exports.create(scope, account, form);
-        return commands.create(account, dryRun, body, "/v1/exports/", work);
+        return commands.create(account, dryRun, body.bytes(), "/v1/exports/", work);
     }
 
     @GET
     @Requires(Permission.SHARING_READ)
     @Path("/exports/{export}")
-    public Response get(@PathParam("export") String id) {
-        return Etags.answer(
-                tenancy.onResource(request.principal(), id, scope -> exports.view(repository.get(scope, id))));
+    @Endpoint(id = "getExport", summary = "Get an export")
+    public RestResponse<Export> get(@PathParam("export") String id) {
+        return Etags.ok(tenancy.onResource(request.principal(), id, scope -> exports.view(repository.get(scope, id))));
     }
 
     @PATCH
     @Requires(Permission.SHARING_WRITE)
     @Path("/exports/{export}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(
+    @Endpoint(id = "updateExport", summary = "Change an export", parameters = "IfMatchRequired")
+    public RestResponse<Export> update(
             @PathParam("export") String id,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        ObjectNode raw = bodies.object(body);
-        ExportPatch patch = bodies.read(body, ExportPatch.class);
+            Body<ExportPatch> body) {
+        ObjectNode raw = body.object();
+        ExportPatch patch = body.read();
         Function<Scope, Outcome<Export>> work = scope -> exports.update(scope, id, ifMatch, raw, patch);
         return commands.update(id, dryRun, work);
     }
@@ -205,7 +272,8 @@ public class ExportResource {
     @DELETE
     @Requires(Permission.SHARING_WRITE)
     @Path("/exports/{export}")
-    public Response delete(
+    @Endpoint(id = "deleteExport", summary = "Delete an export", parameters = "IfMatchRequired")
+    public RestResponse<Object> delete(
             @PathParam("export") String id,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun) {

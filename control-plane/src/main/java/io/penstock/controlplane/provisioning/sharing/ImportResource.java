@@ -3,12 +3,16 @@ package io.penstock.controlplane.provisioning.sharing;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
@@ -16,7 +20,9 @@ import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.SyncView;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Size;
@@ -31,14 +37,15 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Imports of accounts. */
 @Path("/v1")
+@Tag("sharing")
 @Produces("application/json")
 @RunOnVirtualThread
 public class ImportResource {
@@ -49,7 +56,6 @@ public class ImportResource {
     private final Imports imports;
     private final Commands commands;
     private final Paging paging;
-    private final Bodies bodies;
 
     ImportResource(
             RequestInfo request,
@@ -58,8 +64,7 @@ public class ImportResource {
             ImportRepository repository,
             Imports imports,
             Commands commands,
-            Paging paging,
-            Bodies bodies) {
+            Paging paging) {
         this.request = request;
         this.tenancy = tenancy;
         this.accounts = accounts;
@@ -67,25 +72,51 @@ public class ImportResource {
         this.imports = imports;
         this.commands = commands;
         this.paging = paging;
-        this.bodies = bodies;
     }
 
     /** An import as it is shown. */
+    @Schema
     public record Import(
-            String id,
-            String accountId,
-            String name,
+            @Doc(id = "imp") String id,
+            @Doc(id = "acct") String accountId,
+            @Doc(schema = "Slug") String name,
+
+            @Doc(value = "The exporter's subject, or a part of it.", maxLength = 255)
             String subject,
-            String type,
+
+            @Doc(values = {"stream", "service"}) String type,
+
+            @Nullable
+            @Doc(
+                    value = "The subject here; null for the same. $1 and * refer to wildcards of `subject`.",
+                    maxLength = 255)
             String localSubject,
-            boolean shareConnectionInfo,
+
+            @Doc("Whether the service sees who asks.") boolean shareConnectionInfo,
+
+            @Doc("Whether message traces come in (streams).")
             boolean allowTrace,
+
+            @Nullable @Doc(value = "Null when it belongs to another organisation.", id = "acct")
             String remoteAccountId,
+
+            @Doc(value = "A public account nkey (A…).", pattern = "^A[A-Z2-7]{55}$", maxLength = 56)
             String remotePublicKey,
-            String shareId,
+
+            @Nullable @Doc(id = "shr") String shareId,
+
+            @Doc(
+                    value = "Where the leave to import comes from.",
+                    values = {"none", "share", "own_token"})
             String activation,
+
+            @Doc(
+                    value = "`pending`: the share is not accepted. `revoked`: it was taken back. `broken`: the export"
+                            + " is gone.",
+                    values = {"active", "pending", "revoked", "broken"})
             String state,
-            Instant expiresAt,
+
+            @Nullable @Doc("End of the activation.") Instant expiresAt,
             SyncView sync,
             Instant createdAt,
             Instant updatedAt,
@@ -93,36 +124,68 @@ public class ImportResource {
             implements Shown {}
 
     /** A new import. */
+    @Schema(
+            input = true,
+            description = "Exactly one of `share_id`, `remote_account_id` and `remote_public_key`. With a share "
+                    + "`subject` is the share's unless given. A share for the account is found and used by "
+                    + "itself.")
     public record ImportCreate(
-            @NotNull(message = "a name is needed") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
+            @Doc(schema = "Slug")
+            @NotNull(message = "a name is needed")
+            @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
             String name,
 
+            @Doc(value = "The exporter's subject, or a part of it.", maxLength = 255)
             String subject,
 
-            @NotNull(message = "a type is needed") @Pattern(regexp = "stream|service", message = "stream or service")
+            @Doc(values = {"stream", "service"})
+            @NotNull(message = "a type is needed")
+            @Pattern(regexp = "stream|service", message = "stream or service")
             String type,
 
+            @Nullable
+            @Doc(
+                    value = "The subject here; null for the same. $1 and * refer to wildcards of `subject`.",
+                    maxLength = 255)
             String localSubject,
-            Boolean shareConnectionInfo,
+
+            @Doc("Whether the service sees who asks.") Boolean shareConnectionInfo,
+
+            @Doc("Whether message traces come in (streams).")
             Boolean allowTrace,
+
+            @Doc(value = "An account of the same organisation.", id = "acct")
             String remoteAccountId,
 
+            @Doc(value = "A public account nkey (A…).", pattern = "^A[A-Z2-7]{55}$", maxLength = 56)
             @Pattern(regexp = "A[A-Z2-7]{55}", message = "a public account nkey: A and 55 more characters")
             String remotePublicKey,
 
+            @Doc(value = "An offer to this account; creating the import accepts it.", id = "shr")
             String shareId,
 
+            @Doc("An activation JWT that the exporter gave out by hand. Never shown again.")
             @Size(max = 65_536, message = "at most 65536 characters")
             String activationToken) {}
 
     /** What may be changed. */
+    @Schema(input = true, description = "Merge patch.")
     public record ImportPatch(
-            @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
+            @Doc(schema = "Slug") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
             String name,
 
+            @Doc(value = "The exporter's subject, or a part of it.", maxLength = 255)
             String subject,
+
+            @Nullable
+            @Doc(
+                    value = "The subject here; null for the same. $1 and * refer to wildcards of `subject`.",
+                    maxLength = 255)
             String localSubject,
-            Boolean shareConnectionInfo,
+
+            @Doc("Whether the service sees who asks.") Boolean shareConnectionInfo,
+
+            @Doc("Whether message traces come in (streams).")
             Boolean allowTrace,
 
             @Size(max = 65_536, message = "at most 65536 characters")
@@ -131,6 +194,7 @@ public class ImportResource {
     @GET
     @Requires(Permission.SHARING_READ)
     @Path("/accounts/{account}/imports")
+    @Endpoint(id = "listImports", summary = "List an imports")
     public Paging.Page<Import> list(
             @PathParam("account") String account, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
         Window window = paging.window(uri);
@@ -146,17 +210,21 @@ public class ImportResource {
     @Requires(Permission.SHARING_WRITE)
     @Path("/accounts/{account}/imports")
     @Consumes("application/json")
-    public Response create(@PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        ImportCreate form = bodies.read(body, ImportCreate.class);
+    @Endpoint(id = "createImport", summary = "Create an import", parameters = "IdemKey")
+    @Returns(status = 201)
+    public RestResponse<Import> create(
+            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<ImportCreate> body) {
+        ImportCreate form = body.read();
         Function<Scope, Outcome<Import>> work = scope -> imports.create(scope, account, form);
-        return commands.create(account, dryRun, body, "/v1/imports/", work);
+        return commands.create(account, dryRun, body.bytes(), "/v1/imports/", work);
     }
 
     @GET
     @Requires(Permission.SHARING_READ)
     @Path("/imports/{import}")
-    public Response get(@PathParam("import") String id) {
-        return Etags.answer(
+    @Endpoint(id = "getImport", summary = "Get an import")
+    public RestResponse<Import> get(@PathParam("import") String id) {
+        return Etags.ok(
                 tenancy.onResource(request.principal(), id, scope -> imports.view(scope, repository.get(scope, id))));
     }
 
@@ -164,13 +232,14 @@ public class ImportResource {
     @Requires(Permission.SHARING_WRITE)
     @Path("/imports/{import}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(
+    @Endpoint(id = "updateImport", summary = "Change an import", parameters = "IfMatchRequired")
+    public RestResponse<Import> update(
             @PathParam("import") String id,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        ObjectNode raw = bodies.object(body);
-        ImportPatch patch = bodies.read(body, ImportPatch.class);
+            Body<ImportPatch> body) {
+        ObjectNode raw = body.object();
+        ImportPatch patch = body.read();
         Function<Scope, Outcome<Import>> work = scope -> imports.update(scope, id, ifMatch, raw, patch);
         return commands.update(id, dryRun, work);
     }
@@ -178,7 +247,8 @@ public class ImportResource {
     @DELETE
     @Requires(Permission.SHARING_WRITE)
     @Path("/imports/{import}")
-    public Response delete(
+    @Endpoint(id = "deleteImport", summary = "Delete an import", parameters = "IfMatchRequired")
+    public RestResponse<Object> delete(
             @PathParam("import") String id,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun) {

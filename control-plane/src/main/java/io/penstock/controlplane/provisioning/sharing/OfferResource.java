@@ -2,18 +2,23 @@ package io.penstock.controlplane.provisioning.sharing;
 
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.clients.command.Outcome;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.support.web.Etags;
 import io.penstock.support.web.Tagged;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
@@ -22,13 +27,14 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.function.Function;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Shares, seen from the account they are offered to. */
 @Path("/v1/accounts/{account}/offers")
+@Tag("sharing")
 @Produces("application/json")
 @RunOnVirtualThread
 public class OfferResource {
@@ -37,7 +43,6 @@ public class OfferResource {
     private final Offers offers;
     private final DryRuns dryRuns;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
 
     OfferResource(
@@ -46,32 +51,53 @@ public class OfferResource {
             Offers offers,
             DryRuns dryRuns,
             Paging paging,
-            Bodies bodies,
             Idempotency idempotency) {
         this.request = request;
         this.tenancy = tenancy;
         this.offers = offers;
         this.dryRuns = dryRuns;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
     }
 
     /** A share as its target sees it. */
+    @Schema(description = "A share as its target sees it: what is offered, and by whom.")
     public record Offer(
-            String shareId,
+            @Doc(id = "shr") String shareId,
+
+            @Doc(value = "The own account it is offered to.", id = "acct")
             String accountId,
+
+            @Nullable @Doc(value = "Null when it belongs to another organisation.", id = "acct")
             String exporterAccountId,
+
+            @Doc(value = "A public account nkey (A…).", pattern = "^A[A-Z2-7]{55}$", maxLength = 56)
             String exporterPublicKey,
+
+            @Nullable
+            @Doc(
+                    value = "The exporter's organisation and account as they were called when it made the offer. "
+                            + "Anybody can choose any name; only the key proves who offers. Null for older offers.",
+                    optional = true)
             String exporterName,
-            String name,
-            String subject,
-            String type,
+
+            @Doc(schema = "Slug") String name,
+            @Doc(maxLength = 255) String subject,
+            @Doc(values = {"stream", "service"}) String type,
             String description,
+
+            @Nullable
+            @Doc(
+                    value = "For services.",
+                    values = {"singleton", "stream", "chunked"})
             String responseType,
+
             int accountTokenPosition,
+
+            @Doc(values = {"offered", "accepted", "declined", "revoked"})
             String state,
-            Instant expiresAt,
+
+            @Nullable Instant expiresAt,
             long importCount,
             Instant createdAt,
             Instant updatedAt,
@@ -80,6 +106,7 @@ public class OfferResource {
 
     @GET
     @Requires(Permission.SHARING_READ)
+    @Endpoint(id = "listOffers", summary = "List what is offered to an account")
     public Paging.Page<Offer> list(@PathParam("account") String account, @Context UriInfo uri) {
         Window window = paging.window(uri);
         return tenancy.onResource(request.principal(), account, scope -> offers.list(scope, account, paging, window));
@@ -88,20 +115,22 @@ public class OfferResource {
     @GET
     @Requires(Permission.SHARING_READ)
     @Path("/{share}")
-    public Response get(@PathParam("account") String account, @PathParam("share") String share) {
+    @Endpoint(id = "getOffer", summary = "Get an offer")
+    public RestResponse<Offer> get(@PathParam("account") String account, @PathParam("share") String share) {
         Offer offer = tenancy.onResource(request.principal(), account, scope -> offers.get(scope, account, share));
-        return Etags.answer(offer);
+        return Etags.ok(offer);
     }
 
     @POST
     @Requires(Permission.SHARING_WRITE)
     @Path("/{share}/actions/accept")
     @Consumes("application/json")
-    public Response accept(
+    @Endpoint(id = "acceptOffer", summary = "Accept an offer", parameters = "IdemKey")
+    public RestResponse<Offer> accept(
             @PathParam("account") String account,
             @PathParam("share") String share,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
+            Body<Void> body) {
         return decide(account, share, true, dryRun, body);
     }
 
@@ -109,25 +138,26 @@ public class OfferResource {
     @Requires(Permission.SHARING_WRITE)
     @Path("/{share}/actions/decline")
     @Consumes("application/json")
-    public Response decline(
+    @Endpoint(id = "declineOffer", summary = "Decline an offer; its imports stop", parameters = "IdemKey")
+    public RestResponse<Offer> decline(
             @PathParam("account") String account,
             @PathParam("share") String share,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
+            Body<Void> body) {
         return decide(account, share, false, dryRun, body);
     }
 
-    private Response decide(String account, String share, boolean accept, boolean dryRun, byte[] body) {
-        bodies.nothing(body);
+    private RestResponse<Offer> decide(String account, String share, boolean accept, boolean dryRun, Body<Void> body) {
+        body.requireEmpty();
         Function<Scope, Outcome<Offer>> work = scope -> offers.decide(scope, account, share, accept);
         if (dryRun) {
-            return Response.ok(dryRuns.of(account, work)).build();
+            return DryRuns.answer(dryRuns.of(account, work));
         }
         return idempotency.once(
-                body,
+                body.bytes(),
                 () -> tenancy.onResource(request.principal(), account, scope -> {
                     Offer offer = work.apply(scope).after();
-                    return idempotency.settle(new Idempotency.Answer(200, offer, offer, offer.etag(), null));
+                    return idempotency.settle(new Idempotency.Answer<>(200, offer, offer, offer.etag(), null));
                 }));
     }
 }

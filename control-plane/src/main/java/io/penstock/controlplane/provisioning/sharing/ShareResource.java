@@ -5,18 +5,24 @@ import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.clients.command.Outcome;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.Pattern;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
@@ -28,15 +34,16 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Shares, seen from their exporter. */
 @Path("/v1")
+@Tag("sharing")
 @Produces("application/json")
 @RunOnVirtualThread
 public class ShareResource {
@@ -50,7 +57,6 @@ public class ShareResource {
     private final Commands commands;
     private final DryRuns dryRuns;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
 
     ShareResource(
@@ -64,7 +70,6 @@ public class ShareResource {
             Commands commands,
             DryRuns dryRuns,
             Paging paging,
-            Bodies bodies,
             Idempotency idempotency) {
         this.request = request;
         this.tenancy = tenancy;
@@ -76,39 +81,66 @@ public class ShareResource {
         this.commands = commands;
         this.dryRuns = dryRuns;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
     }
 
     /** A share as its exporter sees it. */
+    @Schema
     public record Share(
-            String id,
-            String exportId,
-            String accountId,
+            @Doc(id = "shr") String id,
+            @Doc(id = "exp") String exportId,
+            @Doc(value = "The exporter.", id = "acct") String accountId,
+
+            @Nullable @Doc(value = "Null when it belongs to another organisation.", id = "acct")
             String targetAccountId,
+
+            @Doc(value = "A public account nkey (A…).", pattern = "^A[A-Z2-7]{55}$", maxLength = 56)
             String targetPublicKey,
+
+            @Doc(
+                    value = "`offered` waits for the target; `accepted` can be imported.",
+                    values = {"offered", "accepted", "declined", "revoked"})
             String state,
+
+            @Nullable
+            @Doc(
+                    value = "Life of the activation from its creation, in whole seconds; null without end.",
+                    format = "duration-go",
+                    optional = true)
             String expiresIn,
+
+            @Nullable @Doc("End of the activation; null without end.")
             Instant expiresAt,
-            Instant decidedAt,
+
+            @Nullable Instant decidedAt,
             Instant createdAt,
             Instant updatedAt,
             String etag)
             implements Shown {}
 
     /** A new share. */
+    @Schema(input = true, description = "Exactly one of `target_account_id` and `target_public_key`.")
     public record ShareCreate(
+            @Doc(value = "An account of the same organisation.", id = "acct")
             String targetAccountId,
 
+            @Doc(value = "An account of any organisation.", pattern = "^A[A-Z2-7]{55}$", maxLength = 56)
             @Pattern(regexp = "A[A-Z2-7]{55}", message = "a public account nkey: A and 55 more characters")
             String targetPublicKey,
 
+            @Doc("Accepts in the target's name; only within the organisation, default true there.")
             Boolean autoAccept,
+
+            @Doc(
+                    value = "Life of the activation; without it, no end. A duration such as \"90s\", \"15m\", "
+                            + "\"72h\", \"1h30m\".",
+                    format = "duration-go")
             String expiresIn) {}
 
     @GET
     @Requires(Permission.SHARING_READ)
     @Path("/exports/{export}/shares")
+    @Endpoint(id = "listShares", summary = "List shares of an export")
     public Paging.Page<Share> list(@PathParam("export") String export, @Context UriInfo uri) {
         Window window = paging.window(uri);
         return tenancy.onResource(request.principal(), export, scope -> {
@@ -125,15 +157,17 @@ public class ShareResource {
     @Requires(Permission.SHARING_WRITE)
     @Path("/exports/{export}/shares")
     @Consumes("application/json")
-    public Response create(@PathParam("export") String export, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        ShareCreate form = bodies.read(body, ShareCreate.class);
+    @Endpoint(id = "createShare", summary = "Offer an export to an account", parameters = "IdemKey")
+    @Returns(status = 201)
+    public RestResponse<Share> create(
+            @PathParam("export") String export, @QueryParam("dry_run") boolean dryRun, Body<ShareCreate> body) {
+        ShareCreate form = body.read();
         if (dryRun) {
             DryRuns.requireKey(KeyType.ACCOUNT, "target_public_key", form.targetPublicKey());
-            return Response.ok(dryRuns.of(
-                            export, scope -> shares.write(scope, shares.plan(scope, export, form), "not signed")))
-                    .build();
+            return DryRuns.answer(
+                    dryRuns.of(export, scope -> shares.write(scope, shares.plan(scope, export, form), "not signed")));
         }
-        return idempotency.once(body, () -> {
+        return idempotency.once(body.bytes(), () -> {
             Shares.Plan plan =
                     tenancy.onResource(request.principal(), export, scope -> shares.plan(scope, export, form));
             String token = accountService.activate(
@@ -150,15 +184,17 @@ public class ShareResource {
     @GET
     @Requires(Permission.SHARING_READ)
     @Path("/shares/{share}")
-    public Response get(@PathParam("share") String id) {
+    @Endpoint(id = "getShare", summary = "Get a share")
+    public RestResponse<Share> get(@PathParam("share") String id) {
         Share share = tenancy.onResource(request.principal(), id, scope -> Shares.view(shares.get(scope, id)));
-        return Etags.answer(share);
+        return Etags.ok(share);
     }
 
     @DELETE
     @Requires(Permission.SHARING_WRITE)
     @Path("/shares/{share}")
-    public Response delete(
+    @Endpoint(id = "deleteShare", summary = "Take a share back; its imports stop", parameters = "IfMatchRequired")
+    public RestResponse<Object> delete(
             @PathParam("share") String id,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun) {

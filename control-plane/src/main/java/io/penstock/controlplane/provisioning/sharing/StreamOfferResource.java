@@ -1,17 +1,22 @@
 package io.penstock.controlplane.provisioning.sharing;
 
 import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.support.web.Etags;
 import io.penstock.support.web.Tagged;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
@@ -20,13 +25,14 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.Optional;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Stream shares, seen from the account that they are offered to. */
 @Path("/v1/accounts/{account}/stream-offers")
+@Tag("sharing")
 @Produces("application/json")
 @RunOnVirtualThread
 public class StreamOfferResource {
@@ -36,7 +42,6 @@ public class StreamOfferResource {
     private final SharedMirrors mirrors;
     private final DryRuns dryRuns;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
 
     StreamOfferResource(
@@ -46,7 +51,6 @@ public class StreamOfferResource {
             SharedMirrors mirrors,
             DryRuns dryRuns,
             Paging paging,
-            Bodies bodies,
             Idempotency idempotency) {
         this.request = request;
         this.tenancy = tenancy;
@@ -54,31 +58,49 @@ public class StreamOfferResource {
         this.mirrors = mirrors;
         this.dryRuns = dryRuns;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
     }
 
     /** A stream share as its target sees it. */
+    @Schema(description = "A stream share as its target sees it.")
     public record StreamOffer(
-            String id,
+            @Doc(id = "sshr") String id,
+
+            @Doc(value = "The own account it is offered to.", id = "acct")
             String accountId,
+
+            @Nullable @Doc(value = "Null when it belongs to another organisation.", id = "acct")
             String exporterAccountId,
+
+            @Doc(value = "A public account nkey (A…).", pattern = "^A[A-Z2-7]{55}$", maxLength = 56)
             String exporterPublicKey,
+
+            @Doc("The owner's organisation and account as they were called when it made the offer. Anybody"
+                    + " can choose any name; only the key proves who offers.")
             String exporterName,
-            String stream,
+
+            @Doc(schema = "StreamName") String stream,
+
+            @Doc(values = {"offered", "accepted", "declined", "expired"})
             String state,
+
+            @Doc("For `mirror.external` or `sources[].external` in the importing account. The same for "
+                    + "every share of this stream to this target.")
             StreamShareResource.ExternalStream external,
-            Instant expiresAt,
+
+            @Nullable Instant expiresAt,
             Instant createdAt,
             Instant updatedAt,
             String etag)
             implements Tagged {}
 
     /** What to do beside accepting. */
+    @Schema(input = true)
     public record StreamOfferAccept(StreamShareResource.MirrorCreate mirror) {}
 
     @GET
     @Requires(Permission.SHARING_READ)
+    @Endpoint(id = "listStreamOffers", summary = "List the streams that other accounts share with this one")
     public Paging.Page<StreamOffer> list(@PathParam("account") String account, @Context UriInfo uri) {
         Window window = paging.window(uri);
         return tenancy.onResource(request.principal(), account, scope -> offers.list(scope, account, paging, window));
@@ -87,31 +109,35 @@ public class StreamOfferResource {
     @GET
     @Requires(Permission.SHARING_READ)
     @Path("/{stream_share}")
-    public Response get(@PathParam("account") String account, @PathParam("stream_share") String id) {
-        return Etags.answer(offer(account, id));
+    @Endpoint(id = "getStreamOffer", summary = "Get a stream offer")
+    public RestResponse<StreamOffer> get(@PathParam("account") String account, @PathParam("stream_share") String id) {
+        return Etags.ok(offer(account, id));
     }
 
     @POST
     @Requires(Permission.SHARING_WRITE)
     @Path("/{stream_share}/actions/accept")
     @Consumes("application/json")
-    public Response accept(
+    @Endpoint(
+            id = "acceptStreamOffer",
+            summary = "Accept a stream offer, and make a mirror if asked",
+            parameters = "IdemKey")
+    public RestResponse<StreamOffer> accept(
             @PathParam("account") String account,
             @PathParam("stream_share") String id,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        StreamOfferAccept form = bodies.read(body, StreamOfferAccept.class);
+            Body<StreamOfferAccept> body) {
+        StreamOfferAccept form = body.read();
         StreamOffer offer = offer(account, id);
         Optional<SharedMirrors.Mirror> mirror = Optional.ofNullable(form.mirror())
                 .map(settings -> new SharedMirrors.Mirror(account, offer.stream(), offer.external(), settings));
         if (dryRun) {
             mirror.ifPresent(one -> mirrors.check(one, Optional.empty()));
-            return Response.ok(dryRuns.of(account, scope -> offers.decide(scope, account, id, true)))
-                    .build();
+            return DryRuns.answer(dryRuns.of(account, scope -> offers.decide(scope, account, id, true)));
         }
-        return idempotency.onceResuming(body, earlier -> {
+        return idempotency.onceResuming(body.bytes(), earlier -> {
             mirror.ifPresent(one -> mirrors.check(one, earlier));
-            Idempotency.Answer accepted = decide(account, id, true);
+            Idempotency.Answer<StreamOffer> accepted = decide(account, id, true);
             mirror.ifPresent(one -> mirrors.create(one, earlier));
             return accepted;
         });
@@ -121,27 +147,27 @@ public class StreamOfferResource {
     @Requires(Permission.SHARING_WRITE)
     @Path("/{stream_share}/actions/decline")
     @Consumes("application/json")
-    public Response decline(
+    @Endpoint(id = "declineStreamOffer", summary = "Decline a stream offer; its mirrors stall", parameters = "IdemKey")
+    public RestResponse<StreamOffer> decline(
             @PathParam("account") String account,
             @PathParam("stream_share") String id,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        bodies.nothing(body);
+            Body<Void> body) {
+        body.requireEmpty();
         return dryRun
-                ? Response.ok(dryRuns.of(account, scope -> offers.decide(scope, account, id, false)))
-                        .build()
-                : idempotency.once(body, () -> decide(account, id, false));
+                ? DryRuns.answer(dryRuns.of(account, scope -> offers.decide(scope, account, id, false)))
+                : idempotency.once(body.bytes(), () -> decide(account, id, false));
     }
 
     private StreamOffer offer(String account, String id) {
         return tenancy.onResource(request.principal(), account, scope -> offers.get(scope, account, id));
     }
 
-    private Idempotency.Answer decide(String account, String id, boolean accept) {
+    private Idempotency.Answer<StreamOffer> decide(String account, String id, boolean accept) {
         StreamOffer offer = tenancy.onResource(
                 request.principal(),
                 account,
                 scope -> offers.decide(scope, account, id, accept).after());
-        return new Idempotency.Answer(200, offer, offer, offer.etag(), null);
+        return new Idempotency.Answer<>(200, offer, offer, offer.etag(), null);
     }
 }

@@ -1,18 +1,25 @@
 package io.penstock.controlplane.provisioning.sharing;
 
 import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.account.AccountRepository;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.ws.rs.Consumes;
@@ -25,14 +32,15 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Stream shares, seen from the stream's account. */
 @Path("/v1")
+@Tag("sharing")
 @Produces("application/json")
 @RunOnVirtualThread
 public class StreamShareResource {
@@ -47,7 +55,6 @@ public class StreamShareResource {
     private final AccountTouch accountTouch;
     private final Commands commands;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
 
     StreamShareResource(
@@ -60,7 +67,6 @@ public class StreamShareResource {
             AccountTouch accountTouch,
             Commands commands,
             Paging paging,
-            Bodies bodies,
             Idempotency idempotency) {
         this.request = request;
         this.tenancy = tenancy;
@@ -71,50 +77,89 @@ public class StreamShareResource {
         this.accountTouch = accountTouch;
         this.commands = commands;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
     }
 
     /** The prefixes by which a mirror or source reaches its origin. */
-    public record ExternalStream(String api, String deliver) {}
+    @Schema(input = true)
+    public record ExternalStream(@Doc(required = true) String api, String deliver) {}
 
     /** A stream share as its owner sees it. */
+    @Schema(description = "Lets one other account mirror or source one stream.")
     public record StreamShare(
-            String id,
-            String accountId,
-            String stream,
+            @Doc(id = "sshr") String id,
+            @Doc(value = "The owner.", id = "acct") String accountId,
+            @Doc(schema = "StreamName") String stream,
+
+            @Nullable @Doc(value = "Null when it belongs to another organisation.", id = "acct")
             String targetAccountId,
+
+            @Doc(value = "A public account nkey (A…).", pattern = "^A[A-Z2-7]{55}$", maxLength = 56)
             String targetPublicKey,
+
+            @Doc(values = {"offered", "accepted", "declined", "expired"})
             String state,
+
+            @Doc("For `mirror.external` or `sources[].external` in the importing account. The same for "
+                    + "every share of this stream to this target.")
             ExternalStream external,
-            String expiresIn,
-            Instant expiresAt,
-            Instant decidedAt,
+
+            @Nullable @Doc(format = "duration-go") String expiresIn,
+            @Nullable Instant expiresAt,
+            @Nullable Instant decidedAt,
             Instant createdAt,
             Instant updatedAt,
             String etag)
             implements Shown {}
 
     /** Settings of the mirror in the target account. */
-    public record MirrorCreate(String name, String storage, Long numReplicas, Long maxBytes, String maxAge) {}
+    @Schema(
+            input = true,
+            description = "The mirror to make in the importing account; for a key-value bucket it is a bucket. "
+                    + "Needs `streams:write` or `kv:write` there.")
+    public record MirrorCreate(
+            @Doc("Default: the origin's name.") String name,
+            @Doc(values = {"file", "memory"}) String storage,
+            @Doc(minimum = 1, maximum = 5) Long numReplicas,
+            @Doc(minimum = -1) Long maxBytes,
+
+            @Doc(value = "For a bucket its `ttl`.", format = "duration-go")
+            String maxAge) {}
 
     /** A new stream share. */
+    @Schema(input = true, description = "Exactly one of `target_account_id` and `target_public_key`.")
     public record StreamShareCreate(
-            @NotNull(message = "a stream is needed") String stream,
+            @Doc(value = "With `limits` retention. A key-value bucket is `KV_<name>`.", schema = "StreamName")
+            @NotNull(message = "a stream is needed")
+            String stream,
+
+            @Doc(value = "An account of the same organisation.", id = "acct")
             String targetAccountId,
 
+            @Doc(value = "An account of any organisation.", pattern = "^A[A-Z2-7]{55}$", maxLength = 56)
             @Pattern(regexp = "A[A-Z2-7]{55}", message = "a public account nkey: A and 55 more characters")
             String targetPublicKey,
 
+            @Doc("Accepts in the target's name; only within the organisation, default true there.")
             Boolean autoAccept,
+
+            @Doc(
+                    value = "Life of the activation; without it, no end. A duration such as \"90s\", \"15m\", "
+                            + "\"72h\", \"1h30m\".",
+                    format = "duration-go")
             String expiresIn,
+
+            @Doc("Only for a share that is accepted at once.")
             MirrorCreate mirror) {}
 
     @GET
     @Requires(Permission.SHARING_READ)
     @Path("/accounts/{account}/stream-shares")
+    @Endpoint(id = "listStreamShares", summary = "List the shares of an account's streams")
     public Paging.Page<StreamShare> list(
-            @PathParam("account") String account, @QueryParam("stream") String stream, @Context UriInfo uri) {
+            @PathParam("account") String account,
+            @QueryParam("stream") @Doc("Only those of this stream.") String stream,
+            @Context UriInfo uri) {
         Window window = paging.window(uri);
         return tenancy.onResource(request.principal(), account, scope -> {
             accounts.get(scope, account);
@@ -129,27 +174,42 @@ public class StreamShareResource {
     @Requires(Permission.SHARING_WRITE)
     @Path("/accounts/{account}/stream-shares")
     @Consumes("application/json")
-    public Response create(@PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        StreamShareCreate form = bodies.read(body, StreamShareCreate.class);
+    @Endpoint(
+            id = "createStreamShare",
+            summary = "Share a stream for mirroring",
+            description = "Needs `messages:read` too. Takes two of the owner's `exports` and, once accepted, two of"
+                    + " the target's `imports`; they are not listed with the others. The target can read this "
+                    + "stream and nothing else.",
+            parameters = "IdemKey")
+    @Returns(status = 201)
+    public RestResponse<StreamShare> create(
+            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<StreamShareCreate> body) {
+        StreamShareCreate form = body.read();
         return dryRun
-                ? Response.ok(sharing.tryShare(account, form)).build()
+                ? DryRuns.answer(sharing.tryShare(account, form))
                 : idempotency.onceResuming(
-                        body, earlier -> Idempotency.Answer.created(PATH, sharing.share(account, form, earlier)));
+                        body.bytes(),
+                        earlier -> Idempotency.Answer.created(PATH, sharing.share(account, form, earlier)));
     }
 
     @GET
     @Requires(Permission.SHARING_READ)
     @Path("/stream-shares/{stream_share}")
-    public Response get(@PathParam("stream_share") String id) {
+    @Endpoint(id = "getStreamShare", summary = "Get a stream share")
+    public RestResponse<StreamShare> get(@PathParam("stream_share") String id) {
         StreamShare share =
                 tenancy.onResource(request.principal(), id, scope -> shares.view(repository.get(scope, id)));
-        return Etags.answer(share);
+        return Etags.ok(share);
     }
 
     @DELETE
     @Requires(Permission.SHARING_WRITE)
     @Path("/stream-shares/{stream_share}")
-    public Response delete(
+    @Endpoint(
+            id = "deleteStreamShare",
+            summary = "Revoke a stream share; its mirrors stall and keep what they have",
+            parameters = "IfMatchRequired")
+    public RestResponse<Object> delete(
             @PathParam("stream_share") String id,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun) {

@@ -1,17 +1,24 @@
 package io.penstock.controlplane.recovery.failover;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.streams.stream.StreamAccess.Found;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import io.penstock.controlplane.streams.stream.StreamSetup;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotBlank;
 import jakarta.validation.constraints.Size;
 import jakarta.ws.rs.Consumes;
@@ -21,53 +28,69 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
-import jakarta.ws.rs.core.Response;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** A stream's mirror in another region. */
 @Path("/v1/accounts/{account}/streams")
+@Tag("regions")
 @Produces("application/json")
 @RunOnVirtualThread
 public class FailoverResource {
     private final StreamAccess access;
     private final StreamSetup setup;
     private final Promotions promotions;
-    private final Bodies bodies;
     private final Idempotency idempotency;
 
-    FailoverResource(
-            StreamAccess access, StreamSetup setup, Promotions promotions, Bodies bodies, Idempotency idempotency) {
+    FailoverResource(StreamAccess access, StreamSetup setup, Promotions promotions, Idempotency idempotency) {
         this.access = access;
         this.setup = setup;
         this.promotions = promotions;
-        this.bodies = bodies;
         this.idempotency = idempotency;
     }
 
     /** As in the API document. */
+    @Schema(input = true)
     public record RegionMirrorCreate(
-            @NotBlank(message = "a region is needed") String region, String name) {}
+            @Doc("Another region in which the account is open.") @NotBlank(message = "a region is needed")
+            String region,
+
+            @Doc(value = "Default: the stream's name, `_` and the region in upper case.", schema = "StreamName")
+            String name) {}
 
     /** As in the API document. */
+    @Schema(input = true)
     public record PromotionRequest(
-            @Size(min = 1, message = "at least one subject, or leave it out")
+            @Doc("Default: those of the origin.") @Size(min = 1, message = "at least one subject, or leave it out")
             List<@NotBlank String> subjects) {}
 
     /** {@code origin} is null when the mirror was promoted before. */
-    record Promotion(ObjectNode stream, Origin origin) {}
+    @Schema
+    record Promotion(
+            @Doc(schema = "Stream") ObjectNode stream,
+
+            @Nullable @Doc("Null when the mirror had been promoted before.")
+            Origin origin) {}
 
     @POST
     @Requires(Permission.STREAMS_WRITE)
     @Path("/{stream}/actions/mirror")
     @Consumes("application/json")
-    public Response mirror(
+    @Endpoint(
+            id = "createRegionMirror",
+            summary = "Mirror a stream in another region",
+            description = "The mirror gets the storage, replicas and limits of the stream. Buckets, mirrors, work "
+                    + "queues and interest streams are refused with 409. A dry run answers 200.",
+            parameters = "IdemKey")
+    @Returns(status = 201, schema = "Stream", dryRun = "Stream")
+    public RestResponse<ObjectNode> mirror(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        RegionMirrorCreate form = bodies.read(body, RegionMirrorCreate.class);
+            Body<RegionMirrorCreate> body) {
+        RegionMirrorCreate form = body.read();
         Found origin = access.find(account, stream, Permission.STREAMS_WRITE);
         String region = form.region().strip().toLowerCase(Locale.ROOT);
         ObjectNode config = MirrorForm.of(origin.info(), region, form.name());
@@ -77,11 +100,10 @@ public class FailoverResource {
                     ErrorCode.VALIDATION_FAILED, "name", "reserved", "names with KV_ and OBJ_ belong to buckets");
         }
         if (dryRun) {
-            return Response.ok(
-                            StreamAccess.view(setup.create(account, StreamKind.STREAM, config, true, Optional.empty())))
-                    .build();
+            return RestResponse.ok(
+                    StreamAccess.view(setup.create(account, StreamKind.STREAM, config, true, Optional.empty())));
         }
-        return idempotency.onceResuming(body, earlier -> {
+        return idempotency.onceResuming(body.bytes(), earlier -> {
             Found made = setup.create(account, StreamKind.STREAM, config, false, earlier);
             ObjectNode shown = StreamAccess.view(made);
             return Idempotency.Answer.created(
@@ -92,34 +114,45 @@ public class FailoverResource {
     @GET
     @Requires(Permission.STREAMS_READ)
     @Path("/{mirror}/origin")
-    public Response origin(@PathParam("account") String account, @PathParam("mirror") String stream) {
-        return Response.ok(promotions.origin(access.find(account, stream, Permission.STREAMS_READ)))
-                .build();
+    @Endpoint(
+            id = "getMirrorOrigin",
+            summary = "How far a mirror is behind its origin, and what a promotion would leave there",
+            description = "409 unless the stream mirrors another stream of its account.")
+    public RestResponse<Origin> origin(@PathParam("account") String account, @PathParam("mirror") String stream) {
+        return RestResponse.ok(promotions.origin(access.find(account, stream, Permission.STREAMS_READ)));
     }
 
     @POST
     @Requires(Permission.STREAMS_WRITE)
     @Path("/{mirror}/actions/promote")
     @Consumes("application/json")
-    public Response promote(
+    @Endpoint(
+            id = "promoteMirror",
+            summary = "Let a mirror take the place of its origin",
+            description = "The mirror stops copying and takes over the subjects, also while the origin is "
+                    + "unreachable. The origin keeps its messages and takes no more. Consumers are not copied. "
+                    + "Repeating it is harmless. A dry run shows the mirror as it is and its origin; it does "
+                    + "not check `subjects`.",
+            parameters = "IdemKey")
+    @Returns(dryRun = "Promotion")
+    public RestResponse<Promotion> promote(
             @PathParam("account") String account,
             @PathParam("mirror") String stream,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        PromotionRequest form = bodies.read(body, PromotionRequest.class);
+            @Doc(optional = true) Body<PromotionRequest> body) {
+        PromotionRequest form = body.read();
         Found mirror = access.find(account, stream, Permission.STREAMS_WRITE);
         if (dryRun) {
-            return Response.ok(new Promotion(
-                            StreamAccess.view(mirror),
-                            Promotions.wasPromoted(mirror) ? null : promotions.tryPromote(mirror, form.subjects())))
-                    .build();
+            return DryRuns.answer(new Promotion(
+                    StreamAccess.view(mirror),
+                    Promotions.wasPromoted(mirror) ? null : promotions.tryPromote(mirror, form.subjects())));
         }
-        return idempotency.once(body, () -> {
+        return idempotency.once(body.bytes(), () -> {
             Promotions.Promoted done = Promotions.wasPromoted(mirror)
                     ? new Promotions.Promoted(mirror, null)
                     : promotions.promote(mirror, form.subjects());
             Promotion shown = new Promotion(StreamAccess.view(done.stream()), done.origin());
-            return new Idempotency.Answer(200, shown, shown, null, null);
+            return new Idempotency.Answer<>(200, shown, shown, null, null);
         });
     }
 }

@@ -3,7 +3,10 @@ package io.penstock.controlplane.recovery.failover;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.StreamPlace;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.web.Durations;
+import jakarta.annotation.Nullable;
 import java.util.Locale;
 
 /**
@@ -14,8 +17,26 @@ import java.util.Locale;
  * @param lastContact how long ago the mirror last heard of the origin; null if it has not since its node started
  * @param warning what a promotion now leaves behind; null for nothing
  */
+@Schema(name = "MirrorOrigin")
 record Origin(
-        String name, String region, State state, String lag, String mirrorLastSeq, String lastContact, String warning) {
+        String name,
+        @Nullable @Doc("Null unless it is reachable.") String region,
+        State state,
+
+        @Doc(
+                value = "Messages that the mirror lacks. For an unreachable origin it is what was known at the "
+                        + "last contact, and may be more.",
+                pattern = "^[0-9]+$")
+        String lag,
+
+        @Doc(value = "The last sequence that the mirror has copied.", pattern = "^[0-9]+$")
+        String mirrorLastSeq,
+
+        @Nullable @Doc(value = "How long ago the mirror last heard of the origin.", format = "duration-go")
+        String lastContact,
+
+        @Nullable @Doc("What stays behind in the origin, in words; null for nothing.")
+        String warning) {
     enum State {
         REACHABLE,
         UNREACHABLE,

@@ -1,13 +1,16 @@
 package io.penstock.controlplane.recovery.snapshot;
 
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.message.Slots;
 import io.penstock.controlplane.streams.message.StreamedAnswer;
 import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.GET;
@@ -23,6 +26,7 @@ import org.jboss.logging.Logger;
 
 /** Streams a snapshot to a caller who may read payloads. */
 @Path("/v1/accounts/{account}/snapshots")
+@Tag("snapshots")
 @RunOnVirtualThread
 public class SnapshotDownloadResource {
     private static final Logger LOG = Logger.getLogger(SnapshotDownloadResource.class);
@@ -59,6 +63,13 @@ public class SnapshotDownloadResource {
     @GET
     @Path("/{snapshot}/content")
     @Requires(Permission.MESSAGES_READ)
+    @Endpoint(
+            id = "downloadSnapshot",
+            summary = "Download a snapshot",
+            description = "A ZIP file with `backup.json` and `stream.arc.s2`: unpack it into a folder for `nats "
+                    + "stream restore`. It is streamed, and the connection is cut if the snapshot proves "
+                    + "damaged. Audited.")
+    @Returns(media = "application/zip")
     public void download(@PathParam("account") String account, @PathParam("snapshot") String id) {
         SnapshotEntity row =
                 access.require(account, Permission.MESSAGES_READ, (scope, _) -> rows.get(scope, account, id));

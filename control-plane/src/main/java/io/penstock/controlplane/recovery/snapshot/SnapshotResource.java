@@ -3,17 +3,23 @@ package io.penstock.controlplane.recovery.snapshot;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Size;
 import jakarta.ws.rs.Consumes;
@@ -25,14 +31,15 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Snapshots belong to the account, because they outlive their stream. */
 @Path("/v1/accounts/{account}/snapshots")
+@Tag("snapshots")
 @Produces("application/json")
 @RunOnVirtualThread
 public class SnapshotResource {
@@ -43,7 +50,6 @@ public class SnapshotResource {
     private final Commands commands;
     private final Idempotency idempotency;
     private final Paging paging;
-    private final Bodies bodies;
 
     SnapshotResource(
             AccountAccess access,
@@ -52,8 +58,7 @@ public class SnapshotResource {
             Snapshots snapshots,
             Commands commands,
             Idempotency idempotency,
-            Paging paging,
-            Bodies bodies) {
+            Paging paging) {
         this.access = access;
         this.streams = streams;
         this.rows = rows;
@@ -61,54 +66,97 @@ public class SnapshotResource {
         this.commands = commands;
         this.idempotency = idempotency;
         this.paging = paging;
-        this.bodies = bodies;
     }
 
     /** A snapshot as it is shown. */
+    @Schema
     public record StreamSnapshot(
-            String id,
-            String accountId,
+            @Doc(id = "snap") String id,
+            @Doc(id = "acct") String accountId,
+
+            @Doc(value = "The stream that it was taken of, which may be gone.", minLength = 1, maxLength = 255)
             String stream,
+
             String description,
             boolean includeConsumers,
+
+            @Doc("Whether a schedule took it, and so may delete it.")
             boolean scheduled,
-            String state,
-            String error,
-            String messages,
-            long consumers,
-            long streamBytes,
+
+            @Doc(values = {"creating", "ready", "failed"}) String state,
+            @Nullable @Doc("Why it failed.") String error,
+            @Doc(pattern = "^[0-9]+$") String messages,
+            @Doc("Known once it is ready.") long consumers,
+            @Doc("What the messages take in a stream.") long streamBytes,
+
+            @Doc("The compressed size of one replica, so far. It counts as storage of the account.")
             long storedBytes,
-            SnapshotRestore restore,
+
+            @Nullable @Doc("The last restore.") SnapshotRestore restore,
             Instant createdAt,
+
+            @Nullable @Doc("Everything acknowledged before this time is in the snapshot.")
             Instant takenAt,
+
             String etag)
             implements Shown {}
 
     /** A snapshot's last restore. */
-    public record SnapshotRestore(String stream, String state, String error, long sentBytes) {}
+    @Schema
+    public record SnapshotRestore(
+            @Doc(minLength = 1, maxLength = 255) String stream,
+            @Doc(values = {"running", "done", "failed"}) String state,
+            @Nullable String error,
+
+            @Doc("Reaches `stored_bytes` before the broker loads the stream.")
+            long sentBytes) {}
 
     /** A new snapshot. */
+    @Schema(input = true)
     public record StreamSnapshotCreate(
-            @NotNull(message = "a stream is needed") String stream,
+            @Doc(
+                    value = "A stream, or the `stream_name` of a bucket.",
+                    minLength = 1,
+                    maxLength = 255,
+                    examples = "ORDERS")
+            @NotNull(message = "a stream is needed")
+            String stream,
 
             @Size(max = 200, message = "at most 200 characters")
             String description,
 
+            @Doc("Whether consumers and their positions are kept. Left out: true for a stream, false for a"
+                    + " bucket.")
             Boolean includeConsumers) {}
 
     /** The stream to make from a snapshot. */
+    @Schema(input = true)
     public record SnapshotRestoreRequest(
-            @NotNull(message = "a name is needed") String name,
+            @Doc(
+                    value = "No stream may have it. A bucket's snapshot becomes the bucket again, with all its "
+                            + "settings, under the snapshot's `stream`, or a plain stream under another name.",
+                    minLength = 1,
+                    maxLength = 255,
+                    examples = "ORDERS_COPY")
+            @NotNull(message = "a name is needed")
+            String name,
 
+            @Doc("For new messages; the restored ones keep their subjects. Left out: the name, or with "
+                    + "`keep_settings` the former subjects.")
             @Size(min = 1, max = 256, message = "1 to 256 subjects")
             List<String> subjects,
 
+            @Doc("Keeps subjects, subject transform, republish, mirror, sources, schedules and `max_age`. "
+                    + "Left out, the stream has none of them.")
             Boolean keepSettings) {}
 
     @GET
     @Requires(Permission.STREAMS_READ)
+    @Endpoint(id = "listSnapshots", summary = "List snapshots", description = "Oldest first.")
     public Paging.Page<StreamSnapshot> list(
-            @PathParam("account") String account, @QueryParam("filter[stream]") String stream, @Context UriInfo uri) {
+            @PathParam("account") String account,
+            @QueryParam("filter[stream]") @Doc("Only those of this stream.") String stream,
+            @Context UriInfo uri) {
         Window window = paging.window(uri);
         List<StreamSnapshot> all = access.require(
                 account,
@@ -123,15 +171,26 @@ public class SnapshotResource {
     @POST
     @Requires(Permission.STREAMS_WRITE)
     @Consumes("application/json")
-    public Response create(@PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        StreamSnapshotCreate form = bodies.read(body, StreamSnapshotCreate.class);
+    @Endpoint(
+            id = "createSnapshot",
+            summary = "Take a snapshot of a stream or bucket",
+            description = "It is taken in the background; read it until `state` is no longer `creating`. An account"
+                    + " keeps at most 20 besides the scheduled ones. Each counts as one stream and as storage "
+                    + "of the account.",
+            parameters = "IdemKey")
+    @Returns(status = 201)
+    public RestResponse<StreamSnapshot> create(
+            @PathParam("account") String account,
+            @QueryParam("dry_run") boolean dryRun,
+            Body<StreamSnapshotCreate> body) {
+        StreamSnapshotCreate form = body.read();
         access.require(account, Permission.STREAMS_WRITE);
         RestoreForm.requireStreamName("stream", form.stream());
         StreamAccess.Found found = streams.find(account, form.stream(), Permission.STREAMS_WRITE);
         return commands.create(
                 account,
                 dryRun,
-                body,
+                body.bytes(),
                 SnapshotEntity.collection(account),
                 scope -> snapshots.create(scope, found, form));
     }
@@ -139,15 +198,20 @@ public class SnapshotResource {
     @GET
     @Requires(Permission.STREAMS_READ)
     @Path("/{snapshot}")
-    public Response get(@PathParam("account") String account, @PathParam("snapshot") String id) {
-        return Etags.answer(access.require(
+    @Endpoint(id = "getSnapshot", summary = "Get a snapshot")
+    public RestResponse<StreamSnapshot> get(@PathParam("account") String account, @PathParam("snapshot") String id) {
+        return Etags.ok(access.require(
                 account, Permission.STREAMS_READ, (scope, _) -> Snapshots.view(rows.get(scope, account, id))));
     }
 
     @DELETE
     @Requires(Permission.STREAMS_WRITE)
     @Path("/{snapshot}")
-    public Response delete(
+    @Endpoint(
+            id = "deleteSnapshot",
+            summary = "Delete a snapshot",
+            description = "This cannot be undone. Its storage is freed in the background.")
+    public RestResponse<Object> delete(
             @PathParam("account") String account,
             @PathParam("snapshot") String id,
             @QueryParam("dry_run") boolean dryRun) {
@@ -159,24 +223,30 @@ public class SnapshotResource {
     @Requires(Permission.STREAMS_WRITE)
     @Path("/{snapshot}/actions/restore")
     @Consumes("application/json")
-    public Response restore(
+    @Endpoint(
+            id = "restoreSnapshot",
+            summary = "Restore a snapshot as a new stream",
+            description = "It runs in the background; read the snapshot until `restore.state` is no longer "
+                    + "`running`. A snapshot with consumers also needs `consumers:write`.",
+            parameters = "IdemKey")
+    @Returns(status = 202)
+    public RestResponse<StreamSnapshot> restore(
             @PathParam("account") String account,
             @PathParam("snapshot") String id,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        SnapshotRestoreRequest form = bodies.read(body, SnapshotRestoreRequest.class);
+            Body<SnapshotRestoreRequest> body) {
+        SnapshotRestoreRequest form = body.read();
         if (dryRun) {
             SnapshotEntity row = restorable(account, id);
             snapshots.checkedConfig(row, form);
-            return Response.ok(
-                            DryRuns.action(Map.of("messages", Long.toString(row.messages), "consumers", row.consumers)))
-                    .build();
+            return DryRuns.answer(
+                    DryRuns.action(Map.of("messages", Long.toString(row.messages), "consumers", row.consumers)));
         }
-        return idempotency.once(body, () -> {
+        return idempotency.once(body.bytes(), () -> {
             ObjectNode config = snapshots.checkedConfig(restorable(account, id), form);
             return access.require(account, Permission.STREAMS_WRITE, (scope, _) -> {
                 StreamSnapshot after = snapshots.restore(scope, rows.get(scope, account, id), config);
-                return idempotency.settle(new Idempotency.Answer(202, after, after, after.etag(), null));
+                return idempotency.settle(new Idempotency.Answer<>(202, after, after, after.etag(), null));
             });
         });
     }

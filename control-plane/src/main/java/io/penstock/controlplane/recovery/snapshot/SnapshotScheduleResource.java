@@ -4,18 +4,24 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.clients.command.Outcome;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
-import io.penstock.support.web.Tagged;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.support.web.Etags;
+import io.penstock.support.web.Tagged;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
@@ -28,14 +34,15 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Schedules of snapshots. A schedule is addressed by its stream's name, and outlives the stream. */
 @Path("/v1/accounts/{account}/snapshot-schedules")
+@Tag("snapshots")
 @Produces("application/json")
 @RunOnVirtualThread
 public class SnapshotScheduleResource {
@@ -46,7 +53,6 @@ public class SnapshotScheduleResource {
     private final DryRuns dryRuns;
     private final Idempotency idempotency;
     private final Paging paging;
-    private final Bodies bodies;
 
     SnapshotScheduleResource(
             AccountAccess access,
@@ -55,8 +61,7 @@ public class SnapshotScheduleResource {
             Commands commands,
             DryRuns dryRuns,
             Idempotency idempotency,
-            Paging paging,
-            Bodies bodies) {
+            Paging paging) {
         this.access = access;
         this.streams = streams;
         this.schedules = schedules;
@@ -64,36 +69,102 @@ public class SnapshotScheduleResource {
         this.dryRuns = dryRuns;
         this.idempotency = idempotency;
         this.paging = paging;
-        this.bodies = bodies;
     }
 
     /** A schedule as it is shown. */
+    @Schema
     public record SnapshotSchedule(
-            String accountId,
+            @Doc(id = "acct") String accountId,
+
+            @Doc(
+                    value = "A stream, or the `stream_name` of a bucket.",
+                    minLength = 1,
+                    maxLength = 255,
+                    examples = "ORDERS")
             String stream,
+
+            @Doc(value = "The time between runs, from `1h` to `744h`.", examples = "24h")
             String every,
+
+            @Nullable
+            @Doc("Runs are at this time and at each multiple of `every` after it. It may be in the past. "
+                    + "Without it, the first run is one interval after the creation.")
             Instant startAt,
+
+            @Doc(
+                    value = "How many of its snapshots stay after a successful run. An account's schedules keep at "
+                            + "most 100 together.",
+                    minimum = 1,
+                    maximum = 100)
             int keep,
+
             boolean includeConsumers,
             Instant nextAt,
+
+            @Nullable @Doc("Its newest snapshot. After a failed run this has the state `failed` and an `error`.")
             SnapshotResource.StreamSnapshot lastSnapshot,
+
             Instant createdAt,
             String etag)
             implements Tagged {}
 
     /** A new schedule. */
+    @Schema(input = true)
     public record SnapshotScheduleCreate(
-            @NotNull(message = "a stream is needed") String stream,
+            @Doc(
+                    value = "A stream, or the `stream_name` of a bucket.",
+                    minLength = 1,
+                    maxLength = 255,
+                    examples = "ORDERS")
+            @NotNull(message = "a stream is needed")
+            String stream,
+
+            @Doc(value = "The time between runs, from `1h` to `744h`.", examples = "24h", required = true)
             String every,
+
+            @Nullable
+            @Doc("Runs are at this time and at each multiple of `every` after it. It may be in the past. "
+                    + "Without it, the first run is one interval after the creation.")
             Instant startAt,
+
+            @Doc(
+                    value = "How many of its snapshots stay after a successful run. An account's schedules keep at "
+                            + "most 100 together.",
+                    minimum = 1,
+                    maximum = 100,
+                    required = true)
             Integer keep,
+
+            @Doc("Whether consumers and their positions are kept. Left out: true for a stream, false for a"
+                    + " bucket.")
             Boolean includeConsumers) {}
 
     /** A merge patch. */
-    public record SnapshotSchedulePatch(String every, Instant startAt, Integer keep, Boolean includeConsumers) {}
+    @Schema(input = true)
+    public record SnapshotSchedulePatch(
+            @Doc(value = "The time between runs, from `1h` to `744h`.", examples = "24h")
+            String every,
+
+            @Nullable
+            @Doc("Runs are at this time and at each multiple of `every` after it. It may be in the past. "
+                    + "Without it, the first run is one interval after the creation.")
+            Instant startAt,
+
+            @Doc(
+                    value = "How many of its snapshots stay after a successful run. An account's schedules keep at "
+                            + "most 100 together.",
+                    minimum = 1,
+                    maximum = 100)
+            Integer keep,
+
+            @Nullable
+            @Doc("Whether consumers and their positions are kept. Left out: true for a stream, false for a"
+                    + " bucket.")
+            Boolean includeConsumers) {}
 
     @GET
     @Requires(Permission.STREAMS_READ)
+    @Endpoint(id = "listSnapshotSchedules", summary = "List snapshot schedules")
     public Paging.Page<SnapshotSchedule> list(@PathParam("account") String account, @Context UriInfo uri) {
         Window window = paging.window(uri);
         List<SnapshotSchedule> all =
@@ -104,17 +175,25 @@ public class SnapshotScheduleResource {
     @POST
     @Requires(Permission.STREAMS_WRITE)
     @Consumes("application/json")
-    public Response create(@PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        SnapshotScheduleCreate form = bodies.read(body, SnapshotScheduleCreate.class);
+    @Endpoint(
+            id = "createSnapshotSchedule",
+            summary = "Schedule snapshots of a stream or bucket",
+            description = "A stream has at most one schedule, and an account 20.",
+            parameters = "IdemKey")
+    @Returns(status = 201)
+    public RestResponse<SnapshotSchedule> create(
+            @PathParam("account") String account,
+            @QueryParam("dry_run") boolean dryRun,
+            Body<SnapshotScheduleCreate> body) {
+        SnapshotScheduleCreate form = body.read();
         RestoreForm.requireStreamName("stream", form.stream());
         StreamAccess.Found found = streams.find(account, form.stream(), Permission.STREAMS_WRITE);
         if (dryRun) {
-            return Response.ok(dryRuns.of(account, scope -> schedules.create(scope, found, form)))
-                    .build();
+            return DryRuns.answer(dryRuns.of(account, scope -> schedules.create(scope, found, form)));
         }
         String path = SnapshotScheduleEntity.path(account, found.name());
         return idempotency.once(
-                body,
+                body.bytes(),
                 () -> access.require(account, Permission.STREAMS_WRITE, (scope, _) -> {
                     SnapshotSchedule made = schedules.create(scope, found, form).after();
                     return idempotency.settle(Idempotency.Answer.created(made, made.etag(), path));
@@ -124,8 +203,10 @@ public class SnapshotScheduleResource {
     @GET
     @Requires(Permission.STREAMS_READ)
     @Path("/{stream}")
-    public Response get(@PathParam("account") String account, @PathParam("stream") String stream) {
-        return Etags.answer(
+    @Endpoint(id = "getSnapshotSchedule", summary = "Get a snapshot schedule")
+    public RestResponse<SnapshotSchedule> get(
+            @PathParam("account") String account, @PathParam("stream") String stream) {
+        return Etags.ok(
                 access.require(account, Permission.STREAMS_READ, (scope, _) -> schedules.get(scope, account, stream)));
     }
 
@@ -133,21 +214,26 @@ public class SnapshotScheduleResource {
     @Requires(Permission.STREAMS_WRITE)
     @Path("/{stream}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(
+    @Endpoint(
+            id = "updateSnapshotSchedule",
+            summary = "Change a snapshot schedule",
+            description = "A lower `keep` takes effect after the next successful run.",
+            parameters = "IfMatchRequired")
+    public RestResponse<SnapshotSchedule> update(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        JsonNode given = bodies.object(body);
-        SnapshotSchedulePatch patch = bodies.read(body, SnapshotSchedulePatch.class);
+            Body<SnapshotSchedulePatch> body) {
+        JsonNode given = body.object();
+        SnapshotSchedulePatch patch = body.read();
         Function<Scope, Outcome<SnapshotSchedule>> work =
                 scope -> schedules.update(scope, account, stream, ifMatch, given, patch);
         if (dryRun) {
             access.require(account, Permission.STREAMS_WRITE);
-            return Response.ok(dryRuns.of(account, work)).build();
+            return DryRuns.answer(dryRuns.of(account, work));
         }
-        return Etags.answer(access.require(
+        return Etags.ok(access.require(
                 account,
                 Permission.STREAMS_WRITE,
                 (scope, _) -> work.apply(scope).after()));
@@ -156,7 +242,11 @@ public class SnapshotScheduleResource {
     @DELETE
     @Requires(Permission.STREAMS_WRITE)
     @Path("/{stream}")
-    public Response delete(
+    @Endpoint(
+            id = "deleteSnapshotSchedule",
+            summary = "Delete a snapshot schedule",
+            description = "Its snapshots stay. A new schedule of the same stream counts them as its own.")
+    public RestResponse<Object> delete(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @HeaderParam("If-Match") String ifMatch,

@@ -1,6 +1,8 @@
 package io.penstock.controlplane.streams.cluster;
 
 import io.penstock.controlplane.clients.broker.Broker;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.StreamAccess;
@@ -16,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Nodes, zones and groups that carry an account's streams. */
 @Path("/v1/accounts/{account}/cluster")
+@Tag("streams")
 @Produces("application/json")
 @RunOnVirtualThread
 public class ClusterResource {
@@ -31,6 +34,7 @@ public class ClusterResource {
 
     @GET
     @Requires(Permission.STREAMS_READ)
+    @Endpoint(id = "getCluster", summary = "Nodes, zones and groups that carry the account's streams")
     public Topology.View get(@PathParam("account") String account) {
         broker.nodes(account).forEach(node -> heard.put(node.name(), node));
         return Topology.of(

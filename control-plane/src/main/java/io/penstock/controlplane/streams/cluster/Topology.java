@@ -6,6 +6,9 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.Broker.Node;
 import io.penstock.controlplane.clients.broker.Views;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
+import jakarta.annotation.Nullable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -43,13 +46,53 @@ public final class Topology {
     }
 
     /** As in the API document. */
-    public record NodeView(String name, String zone, String version, String state, long leaders, long replicas) {}
+    @Schema(name = "ClusterNode", description = "A node that carries a replica of a stream of the account.")
+    public record NodeView(
+            String name,
+
+            @Nullable @Doc("Value of its tag `az:…`; null where it has none, or was gone before it was first asked.")
+            String zone,
+
+            @Nullable @Doc("Of its server; null when it did not answer.")
+            String version,
+
+            @Doc(
+                    value = "`lagging`: a replica on it is behind. `gone`: leaders do not hear of it.",
+                    values = {"serving", "lagging", "gone"})
+            String state,
+
+            @Doc("Streams of the account that it leads.") long leaders,
+
+            @Doc("Streams of the account that it has a replica of, those it leads included.")
+            long replicas) {}
 
     /** As in the API document. */
-    public record GroupView(String name, int size, Integer margin, JsonNode cluster, List<String> streams) {}
+    @Schema(
+            name = "ClusterGroup",
+            description = "Streams of the account that share replicas, and so live and fail together.")
+    public record GroupView(
+            @Nullable @Doc("Name of the Raft group; null for streams without one.")
+            String name,
+
+            @Doc("Replicas there should be.") int size,
+
+            @Nullable
+            @Doc("How many more replicas may be lost before writes stop: 0 when the next loss stops them, "
+                    + "-1 once they have stopped, null for one replica alone that works.")
+            Integer margin,
+
+            @Nullable @Doc(schema = "ClusterInfo") JsonNode cluster,
+            @Doc("Names, in order.") List<String> streams) {}
 
     /** As in the API document. */
-    public record View(String name, List<NodeView> nodes, List<GroupView> groups) {}
+    @Schema(
+            name = "Cluster",
+            description = "Where the streams of an account live. Nothing of the cluster that carries no stream of "
+                    + "the account is in it.")
+    public record View(
+            @Nullable String name,
+            @Doc("In order of zone and name.") List<NodeView> nodes,
+            @Doc("Least margin first.") List<GroupView> groups) {}
 
     /** One stream: how many replicas it should have, and its cluster as the broker tells it, null where it tells none. */
     private record Placed(String stream, int size, JsonNode cluster) {}

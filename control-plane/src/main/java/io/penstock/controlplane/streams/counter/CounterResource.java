@@ -2,16 +2,20 @@ package io.penstock.controlplane.streams.counter;
 
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.clients.command.DryRuns;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.PublishChecks;
 import io.penstock.controlplane.streams.stream.Publishing;
 import io.penstock.controlplane.streams.stream.StreamAccess;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
@@ -23,13 +27,14 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.math.BigInteger;
 import java.util.Map;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Counters. Each is a subject of a stream with {@code allow_msg_counter}, whose last message has the total. */
 @Path("/v1/accounts/{account}/streams/{stream}/counters")
+@Tag("streams")
 @Produces("application/json")
 @RunOnVirtualThread
 public class CounterResource {
@@ -38,24 +43,34 @@ public class CounterResource {
     private final StreamAccess access;
     private final Counters counters;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
 
-    CounterResource(StreamAccess access, Counters counters, Paging paging, Bodies bodies, Idempotency idempotency) {
+    CounterResource(StreamAccess access, Counters counters, Paging paging, Idempotency idempotency) {
         this.access = access;
         this.counters = counters;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
     }
 
     /** A counter's total. */
-    public record Counter(String subject, String value, String seq, String updatedAt) {}
+    @Schema
+    public record Counter(
+            String subject,
+
+            @Doc(value = "A whole number of any size.", pattern = "^[+-]?[0-9]+$")
+            String value,
+
+            @Doc(format = "uint64") String seq,
+            @Doc(format = "date-time") String updatedAt) {}
 
     /** What to add. */
+    @Schema(input = true)
     public record CounterAdd(
-            @NotNull(message = "a subject is needed") String subject,
+            @Doc(value = "A subject of the stream, without wildcards.", maxLength = 255)
+            @NotNull(message = "a subject is needed")
+            String subject,
 
+            @Doc(value = "Such as \"5\" or \"-1\"; at most 1000 digits.", pattern = "^[+-]?[0-9]+$")
             @NotNull(message = "an increment is needed")
             @Pattern(
                     regexp = " *[+-]?[0-9]{1,1000} *",
@@ -64,10 +79,14 @@ public class CounterResource {
 
     @GET
     @Requires(Permission.MESSAGES_READ)
+    @Endpoint(
+            id = "listCounters",
+            summary = "List counters",
+            description = "In order of subjects. `page[size]` at most 100.")
     public Paging.Page<Counter> list(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
-            @QueryParam("filter") String filter,
+            @QueryParam("filter") @Doc("Only these subjects; wildcards allowed.") String filter,
             @Context UriInfo uri) {
         Window window = paging.window(uri, MAX_PAGE);
         StreamSubjects.Page<Counter> page =
@@ -78,6 +97,7 @@ public class CounterResource {
     @GET
     @Requires(Permission.MESSAGES_READ)
     @Path("/{subject:.+}")
+    @Endpoint(id = "getCounter", summary = "Get a counter")
     public Counter get(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
@@ -89,22 +109,29 @@ public class CounterResource {
     @POST
     @Requires(Permission.MESSAGES_WRITE)
     @Consumes("application/json")
-    public Response add(
+    @Endpoint(
+            id = "addToCounter",
+            summary = "Add to a counter",
+            description = "The stream needs `allow_msg_counter`. A counter starts at 0. If the broker's answer was "
+                    + "lost, a repeat with the same `Idempotency-Key` within the stream's `duplicate_window` "
+                    + "does not add again.",
+            parameters = "IdemKey")
+    public RestResponse<Counter> add(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        CounterAdd form = bodies.read(body, CounterAdd.class);
+            Body<CounterAdd> body) {
+        CounterAdd form = body.read();
         StreamAccess.Found found = find(account, stream, Permission.MESSAGES_WRITE);
         Publishing.requireStored(found, "subject", form.subject());
         if (dryRun) {
             PublishChecks.requireAcceptedBy(found.info(), 0);
-            return Response.ok(DryRuns.action(Map.of("entries", 1L))).build();
+            return DryRuns.answer(DryRuns.action(Map.of("entries", 1L)));
         }
-        return idempotency.once(body, () -> {
+        return idempotency.once(body.bytes(), () -> {
             Counter after = counters.add(
                     found, form.subject(), new BigInteger(form.increment().strip()));
-            return new Idempotency.Answer(200, after, after, null, null);
+            return new Idempotency.Answer<>(200, after, after, null, null);
         });
     }
 

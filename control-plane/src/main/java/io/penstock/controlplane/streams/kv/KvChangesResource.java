@@ -1,6 +1,10 @@
 package io.penstock.controlplane.streams.kv;
 
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Paging;
@@ -11,6 +15,7 @@ import io.penstock.controlplane.streams.stream.Buckets;
 import io.penstock.controlplane.streams.stream.MessageResource;
 import io.penstock.controlplane.streams.stream.Messages;
 import io.penstock.controlplane.streams.stream.StreamAccess;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
@@ -22,6 +27,7 @@ import jakarta.ws.rs.core.UriInfo;
 
 /** The past and the coming changes of a bucket's keys. */
 @Path("/v1/accounts/{account}/kv")
+@Tag("kv")
 @RunOnVirtualThread
 public class KvChangesResource {
     /** The longest history that clients can set. */
@@ -40,18 +46,38 @@ public class KvChangesResource {
     }
 
     /** One revision of a key. {@code operation} is put, delete, purge or expire. */
+    @Schema
     public record KvChange(
-            String key, String revision, String operation, String time, long size, Messages.Payload value) {}
+            String key,
+            @Doc(format = "uint64") String revision,
+
+            @Doc(values = {"put", "delete", "purge", "expire"})
+            String operation,
+
+            @Doc(format = "date-time") String time,
+            long size,
+            Messages.Payload value) {}
 
     @GET
     @Requires(Permission.MESSAGES_READ)
     @Path("/{bucket}/history")
     @Produces("application/json")
+    @Endpoint(
+            id = "listKvHistory",
+            summary = "List the revisions of a key",
+            description = "Newest first, with the markers of deletions. `page[size]` at most 64.")
     public Paging.Page<KvChange> history(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
-            @QueryParam("key") String key,
-            @QueryParam("max_payload") String maxPayload,
+            @QueryParam("key") @Doc(value = "The key.", required = true) String key,
+            @QueryParam("max_payload")
+                    @Doc(
+                            value = "Bytes of payload shown of each message.",
+                            type = "integer",
+                            minimum = 0,
+                            maximum = 1048576,
+                            byDefault = "16384")
+                    String maxPayload,
             @Context UriInfo uri) {
         Window window = paging.window(uri, MAX_PAGE);
         if (key == null) {
@@ -73,10 +99,18 @@ public class KvChangesResource {
     @GET
     @Requires(Permission.MESSAGES_READ)
     @Path("/{bucket}/watch")
+    @Endpoint(
+            id = "watchKvBucket",
+            summary = "Watch keys",
+            description = "The answer is a line of JSON four times a second. The last line has `end`. Payloads are "
+                    + "cut at 4,096 bytes. A revision that is overwritten between two lines, beyond the "
+                    + "bucket's history, counts as `removed`.",
+            parameters = {"TailStart", "SearchText", "SearchExpression", "TailRate", "TailDuration"})
+    @Returns(schema = "KvTail", media = "application/x-ndjson")
     public void watch(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
-            @QueryParam("filter") String filter) {
+            @QueryParam("filter") @Doc("Keys with wildcards; default all.") String filter) {
         String keys = KvEntries.filter(filter);
         StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV, Permission.MESSAGES_READ);
         String prefix = KvForm.keyPrefix(found.info().path("config"));

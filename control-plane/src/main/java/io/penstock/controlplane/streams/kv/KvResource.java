@@ -5,19 +5,24 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.Statuses;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.clients.command.DryRuns;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
-import io.penstock.support.web.Tagged;
 import io.penstock.controlplane.streams.stream.Buckets;
 import io.penstock.controlplane.streams.stream.PublishChecks;
 import io.penstock.controlplane.streams.stream.Publishing;
 import io.penstock.controlplane.streams.stream.StreamAccess;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
+import io.penstock.support.web.Tagged;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
@@ -33,13 +38,14 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.List;
 import java.util.Map;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Key-value buckets and their entries. */
 @Path("/v1/accounts/{account}/kv")
+@Tag("kv")
 @Produces("application/json")
 @RunOnVirtualThread
 public class KvResource {
@@ -49,46 +55,66 @@ public class KvResource {
     private final KvEntries entries;
     private final Statuses statuses;
     private final Paging paging;
-    private final Bodies bodies;
 
-    KvResource(Buckets buckets, KvEntries entries, Statuses statuses, Paging paging, Bodies bodies) {
+    KvResource(Buckets buckets, KvEntries entries, Statuses statuses, Paging paging) {
         this.buckets = buckets;
         this.entries = entries;
         this.statuses = statuses;
         this.paging = paging;
-        this.bodies = bodies;
     }
 
     /** A key that has a value. */
-    public record KvKey(String key, String revisions) {}
+    @Schema
+    public record KvKey(
+            String key,
+
+            @Doc(value = "Values kept of this key, markers included.", format = "uint64")
+            String revisions) {}
 
     /** A value. */
+    @Schema
     public record KvEntry(
-            String accountId,
-            String bucket,
+            @Doc(id = "acct") String accountId,
+            @Doc(schema = "BucketName") String bucket,
             String key,
-            String revision,
+            @Doc(format = "uint64") String revision,
+
+            @Doc(
+                    value = "How `value` is written.",
+                    values = {"utf8", "base64"})
             String encoding,
+
             String value,
-            long size,
-            JsonNode createdAt,
+            @Doc("Bytes.") long size,
+            @Doc(type = "string", format = "date-time") JsonNode createdAt,
             String etag)
             implements Tagged {}
 
     /** A value to set. */
+    @Schema(input = true)
     public record KvEntryPut(
-            @NotNull(message = "a value is needed") String value,
+            @Doc("At most 512 KiB.") @NotNull(message = "a value is needed")
+            String value,
 
+            @Doc(
+                    values = {"utf8", "base64"},
+                    byDefault = "utf8")
             @Pattern(regexp = "utf8|base64", message = "utf8 or base64")
             String encoding,
 
+            @Doc("Fails with already_exists when the key has a value.")
             Boolean createOnly,
 
+            @Doc(
+                    value = "Fails with version_mismatch when the key's revision is another one; 0 means no value.",
+                    format = "uint64")
             @Pattern(regexp = REVISION, message = "a revision as a string of digits")
             String expectedRevision) {}
 
     @GET
     @Requires(Permission.KV_READ)
+    @Endpoint(id = "listKvBuckets", summary = "List a KV buckets")
+    @Returns(schema = "KvBucketPage")
     public Paging.Page<ObjectNode> list(
             @PathParam("account") String account,
             @QueryParam("allow_stale") boolean allowStale,
@@ -104,18 +130,22 @@ public class KvResource {
     @POST
     @Requires(Permission.KV_WRITE)
     @Consumes("application/json")
-    public Response create(
+    @Endpoint(id = "createKvBucket", summary = "Create a KV bucket", parameters = "IdemKey")
+    @Returns(status = 201, schema = "KvBucket")
+    public RestResponse<ObjectNode> create(
             @PathParam("account") String account,
             @QueryParam("dry_run") boolean dryRun,
             @QueryParam("replace_deleted") boolean replaceDeleted,
-            byte[] body) {
+            @Doc(schema = "KvBucketCreate") Body<ObjectNode> body) {
         return buckets.create(account, KvForm.KV, Permission.KV_WRITE, dryRun, replaceDeleted, body);
     }
 
     @GET
     @Requires(Permission.KV_READ)
     @Path("/{bucket}")
-    public Response get(
+    @Endpoint(id = "getKvBucket", summary = "Get a KV bucket")
+    @Returns(schema = "KvBucket")
+    public RestResponse<ObjectNode> get(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @QueryParam("include_status") boolean includeStatus) {
@@ -129,6 +159,8 @@ public class KvResource {
     @GET
     @Requires(Permission.KV_READ)
     @Path("/{bucket}/status")
+    @Endpoint(id = "getKvBucketStatus", summary = "State and lag of a bucket's mirror and sources")
+    @Returns(schema = "StreamStatus")
     public ObjectNode status(@PathParam("account") String account, @PathParam("bucket") String bucket) {
         return statuses.stream(
                 account,
@@ -139,19 +171,22 @@ public class KvResource {
     @Requires(Permission.KV_WRITE)
     @Path("/{bucket}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(
+    @Endpoint(id = "updateKvBucket", summary = "Change a KV bucket", parameters = "IfMatchRequired")
+    @Returns(schema = "KvBucket")
+    public RestResponse<ObjectNode> update(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
+            @Doc(schema = "KvBucketPatch") Body<ObjectNode> body) {
         return buckets.update(account, bucket, KvForm.KV, Permission.KV_WRITE, ifMatch, dryRun, body);
     }
 
     @DELETE
     @Requires(Permission.KV_WRITE)
     @Path("/{bucket}")
-    public Response delete(
+    @Endpoint(id = "deleteKvBucket", summary = "Delete a KV bucket", parameters = "IfMatchRequired")
+    public RestResponse<Object> delete(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @HeaderParam("If-Match") String ifMatch,
@@ -164,23 +199,33 @@ public class KvResource {
     @Requires(Permission.KV_WRITE)
     @Path("/{bucket}/actions/restore")
     @Consumes("application/json")
-    public Response restore(
+    @Endpoint(id = "restoreKvBucket", summary = "Restore a deleted KV bucket", parameters = "IdemKey")
+    @Returns(schema = "KvBucket")
+    public RestResponse<ObjectNode> restore(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
+            Body<Void> body) {
         return buckets.restore(account, bucket, KvForm.KV, Permission.KV_WRITE, dryRun, body);
     }
 
     @GET
     @Requires(Permission.KV_READ)
     @Path("/{bucket}/entries")
+    @Endpoint(id = "listKvKeys", summary = "List keys")
     public Paging.Page<KvKey> keys(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
-            @QueryParam("filter") String filter,
-            @QueryParam("prefix") String prefix,
-            @QueryParam("contains") String contains,
+            @QueryParam("filter") @Doc("Keys with wildcards, such as `orders.>`; default all.") String filter,
+            @QueryParam("prefix") @Doc("Plain text that the keys begin with. A key of exactly this name comes first.")
+                    String prefix,
+            @QueryParam("contains")
+                    @Doc(
+                            value =
+                                    "Plain text anywhere behind the prefix, in any case. Pages may be short; go on until "
+                                            + "`page.next` is null.",
+                            maxLength = 64)
+                    String contains,
             @Context UriInfo uri) {
         Window window = paging.window(uri);
         KvEntries.Keys wanted = KvEntries.Keys.of(filter, prefix, contains);
@@ -192,31 +237,34 @@ public class KvResource {
     @GET
     @Requires(Permission.MESSAGES_READ)
     @Path("/{bucket}/entries/{key:.+}")
-    public Response getEntry(
+    @Endpoint(id = "getKvEntry", summary = "Get the value of a key")
+    public RestResponse<KvEntry> getEntry(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @PathParam("key") String key,
-            @QueryParam("revision") String revision) {
+            @QueryParam("revision") @Doc(value = "An earlier value that history keeps.", format = "uint64")
+                    String revision) {
         if (revision != null && !revision.matches(REVISION)) {
             throw ProblemException.invalidQuery("revision", "a revision as a string of digits");
         }
         String checked = KvEntries.checked(key);
         StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV, Permission.MESSAGES_READ);
-        return Etags.answer(entries.get(found, checked, revision == null ? null : Long.valueOf(revision)));
+        return Etags.ok(entries.get(found, checked, revision == null ? null : Long.valueOf(revision)));
     }
 
     @PUT
     @Requires(Permission.MESSAGES_WRITE)
     @Path("/{bucket}/entries/{key:.+}")
     @Consumes("application/json")
-    public Response putEntry(
+    @Endpoint(id = "putKvEntry", summary = "Set the value of a key")
+    public RestResponse<KvEntry> putEntry(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @PathParam("key") String key,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        KvEntryPut form = bodies.read(body, KvEntryPut.class);
+            Body<KvEntryPut> body) {
+        KvEntryPut form = body.read();
         String checked = KvEntries.checked(key);
         Long expected = form.expectedRevision() == null ? revision(ifMatch) : Long.valueOf(form.expectedRevision());
         KvEntries.Put put = new KvEntries.Put(
@@ -228,21 +276,22 @@ public class KvResource {
         entries.check(found, checked, put);
         if (dryRun) {
             PublishChecks.requireAcceptedBy(found.info(), put.value().length);
-            return Response.ok(DryRuns.action(Map.of("entries", 1L))).build();
+            return DryRuns.answer(DryRuns.action(Map.of("entries", 1L)));
         }
-        return Etags.answer(entries.put(found, checked, put));
+        return Etags.ok(entries.put(found, checked, put));
     }
 
     @DELETE
     @Requires(Permission.MESSAGES_WRITE)
     @Path("/{bucket}/entries/{key:.+}")
-    public Response deleteEntry(
+    @Endpoint(id = "deleteKvEntry", summary = "Delete a key; its history stays unless purged")
+    public RestResponse<Object> deleteEntry(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @PathParam("key") String key,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun,
-            @QueryParam("purge") boolean purge) {
+            @QueryParam("purge") @Doc(value = "Remove the key's history too.", byDefault = "false") boolean purge) {
         String checked = KvEntries.checked(key);
         StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV, Permission.MESSAGES_WRITE);
         refuseMirror(found);
@@ -250,10 +299,10 @@ public class KvResource {
         Etags.check(ifMatch, there.etag());
         if (dryRun) {
             PublishChecks.requireAcceptedBy(found.info(), 0);
-            return Response.ok(DryRuns.action(Map.of("entries", 1L))).build();
+            return DryRuns.answer(DryRuns.action(Map.of("entries", 1L)));
         }
         entries.delete(found, checked, revision(ifMatch), purge);
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     private static void refuseMirror(StreamAccess.Found found) {

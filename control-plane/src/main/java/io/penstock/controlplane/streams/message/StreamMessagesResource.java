@@ -1,8 +1,13 @@
 package io.penstock.controlplane.streams.message;
 
 import io.penstock.controlplane.clients.broker.StreamScans;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Param;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Paging;
@@ -13,8 +18,10 @@ import io.penstock.controlplane.streams.stream.Messages;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import io.vertx.core.http.HttpServerResponse;
+import jakarta.annotation.Nullable;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -29,6 +36,7 @@ import java.util.function.Supplier;
 
 /** Lists, searches, exports and tails the messages of a stream. No consumer is made, and nothing is acknowledged. */
 @Path("/v1/accounts/{account}/streams/{stream}/messages")
+@Tag("streams")
 @RunOnVirtualThread
 public class StreamMessagesResource {
     /** Most messages of a page. */
@@ -66,19 +74,54 @@ public class StreamMessagesResource {
     }
 
     /** A page of messages. */
-    public record MessagePage(List<Messages.Message> data, Paging.Links page, ScanProgress scan) {}
+    @Schema
+    public record MessagePage(
+            List<Messages.Message> data,
+            Paging.Links page,
+            @Doc(optional = true) ScanProgress scan) {}
 
     /** What one call looked at, and how many sequences are left. */
-    public record ScanProgress(long examined, long remaining, long failed, String firstFailure) {}
+    @Schema
+    public record ScanProgress(
+            @Doc("Messages that this call looked at.") long examined,
+            @Doc("Sequences left to look at.") long remaining,
+
+            @Doc("Messages for which the expression was neither true nor false. They do not match.")
+            long failed,
+
+            @Nullable String firstFailure) {}
 
     @GET
     @Requires(Permission.MESSAGES_READ)
     @Produces("application/json")
+    @Endpoint(
+            id = "listMessages",
+            summary = "Browse and search messages",
+            description = "Makes no consumer and changes nothing, on work queues too. Without `start_seq`, "
+                    + "`start_time` and `last`: from the first message. `page[size]` at most 100. A search "
+                    + "answers after about a second, so a page may be short or empty; it has ended when "
+                    + "`page.next` is null.",
+            parameters = {"StartTime", "LastPerSubject", "SearchText", "SearchExpression", "PageSize", "PageAfter"})
+    @Param(name = "start_seq", doc = @Doc(value = "From this sequence, oldest first.", format = "uint64"))
+    @Param(name = "subject", doc = @Doc("Only these subjects; wildcards allowed."))
     public MessagePage list(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
-            @QueryParam("last") String last,
-            @QueryParam("max_payload") String maxPayload,
+            @QueryParam("last")
+                    @Doc(
+                            value = "The newest n messages, newest first; `page.next` goes to older ones.",
+                            type = "integer",
+                            minimum = 1,
+                            maximum = 100)
+                    String last,
+            @QueryParam("max_payload")
+                    @Doc(
+                            value = "Bytes of payload shown of each message.",
+                            type = "integer",
+                            minimum = 0,
+                            maximum = 1048576,
+                            byDefault = "16384")
+                    String maxPayload,
             @Context UriInfo uri) {
         Window window = paging.window(uri, MAX_PAGE);
         MessageQuery wanted = MessageQuery.of(uri.getQueryParameters());
@@ -107,11 +150,35 @@ public class StreamMessagesResource {
     @GET
     @Requires(Permission.MESSAGES_READ)
     @Path("/export")
+    @Endpoint(
+            id = "exportMessages",
+            summary = "Export messages",
+            description = "One part of an export, oldest first: at most 10,000 messages, about 4 MiB or 5 s. Pass "
+                    + "`Export-Next` as `page[after]` and append the parts. The export ends at the message that"
+                    + " was last when it began. Each part is audited.",
+            parameters = {"StartTime", "LastPerSubject", "SearchText", "SearchExpression", "PageAfter"})
+    @Param(name = "start_seq", doc = @Doc(value = "From this sequence, oldest first.", format = "uint64"))
+    @Param(name = "subject", doc = @Doc("Only these subjects; wildcards allowed."))
+    @Returns(
+            media = {"application/x-ndjson", "text/csv"},
+            headers = {"Export-Messages", "Export-Next"})
     public void export(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
-            @QueryParam("format") String formatName,
-            @QueryParam("limit") String limit,
+            @QueryParam("format")
+                    @Doc(
+                            value = "NDJSON has a `Message` on each line.",
+                            values = {"ndjson", "csv"},
+                            byDefault = "ndjson")
+                    String formatName,
+            @QueryParam("limit")
+                    @Doc(
+                            value = "Most messages of this part.",
+                            type = "integer",
+                            minimum = 1,
+                            maximum = 10000,
+                            byDefault = "10000")
+                    String limit,
             @Context UriInfo uri,
             @Context HttpServerResponse response) {
         Window window = paging.window(uri);
@@ -150,10 +217,17 @@ public class StreamMessagesResource {
     @GET
     @Requires(Permission.MESSAGES_READ)
     @Path("/tail")
+    @Endpoint(
+            id = "tailStream",
+            summary = "Tail a stream",
+            description = "The answer is a line of JSON four times a second. The last line has `end`. Payloads are "
+                    + "cut at 4,096 bytes. Makes no consumer.",
+            parameters = {"TailStart", "SearchText", "SearchExpression", "TailRate", "TailDuration"})
+    @Returns(schema = "MessageTail", media = "application/x-ndjson")
     public void tail(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
-            @QueryParam("subject") String subject) {
+            @QueryParam("subject") @Doc("Only these subjects; wildcards allowed.") String subject) {
         tails.stream(
                 streams.find(account, stream, Permission.MESSAGES_READ),
                 subject == null || subject.isBlank() ? ">" : subject.strip(),

@@ -2,15 +2,21 @@ package io.penstock.controlplane.streams.message;
 
 import io.penstock.controlplane.clients.broker.Messaging;
 import io.penstock.controlplane.clients.command.DryRuns;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.Messages;
 import io.penstock.controlplane.streams.stream.PublishChecks;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.ws.rs.Consumes;
@@ -20,13 +26,14 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
-import jakarta.ws.rs.core.Response;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Publishes, requests and tails on any subject of an account. */
 @Path("/v1/accounts/{account}/messages")
+@Tag("streams")
 @RunOnVirtualThread
 public class SubjectMessagesResource {
     private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
@@ -35,46 +42,67 @@ public class SubjectMessagesResource {
     private final Publisher publisher;
     private final Tails tails;
     private final PublishChecks checks;
-    private final Bodies bodies;
     private final Idempotency idempotency;
 
-    SubjectMessagesResource(
-            Publisher publisher, Tails tails, PublishChecks checks, Bodies bodies, Idempotency idempotency) {
+    SubjectMessagesResource(Publisher publisher, Tails tails, PublishChecks checks, Idempotency idempotency) {
         this.publisher = publisher;
         this.tails = tails;
         this.checks = checks;
-        this.bodies = bodies;
         this.idempotency = idempotency;
     }
 
     /** A message to send. */
+    @Schema(input = true)
     public record MessageSend(
-            @NotNull(message = "a subject is needed") String subject,
+            @Doc(maxLength = 255) @NotNull(message = "a subject is needed")
+            String subject,
+
+            @Doc("Names are ASCII. Values are any text without control characters.")
             Map<String, List<String>> headers,
+
             String payload,
 
-            @Pattern(regexp = "utf8|base64", message = "utf8 or base64")
+            @Doc(values = {"utf8", "base64"}) @Pattern(regexp = "utf8|base64", message = "utf8 or base64")
             String encoding) {}
 
     /** {@code stream} and {@code seq} are null when no stream acknowledged the message. */
-    public record PublishResult(String stream, String seq, boolean duplicate) {}
+    @Schema
+    public record PublishResult(
+            @Nullable @Doc("Null when no stream acknowledged the message.")
+            String stream,
+
+            @Nullable @Doc(format = "uint64") String seq,
+            boolean duplicate) {}
 
     /** {@code reply} is null unless {@code outcome} is {@code replied}. */
-    public record RequestResult(String outcome, String elapsed, Messages.Message reply) {}
+    @Schema
+    public record RequestResult(
+            @Doc(values = {"replied", "no_responders", "timed_out"})
+            String outcome,
+
+            String elapsed,
+            @Nullable @Doc(schema = "LiveMessage") Messages.Message reply) {}
 
     @POST
     @Requires(Permission.MESSAGES_WRITE)
     @Consumes("application/json")
     @Produces("application/json")
-    public Response publish(@PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        Messaging.Outgoing message = publisher.checked(account, bodies.read(body, MessageSend.class));
+    @Endpoint(
+            id = "publishMessage",
+            summary = "Publish a message",
+            description = "On any subject but those of the broker (`$JS`, `$SYS`, `_INBOX` and the like). Waits for"
+                    + " the acknowledgement when a stream takes the subject.",
+            parameters = "IdemKey")
+    public RestResponse<PublishResult> publish(
+            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<MessageSend> body) {
+        Messaging.Outgoing message = publisher.checked(account, body.read());
         if (dryRun) {
             checks.requireAccepted(account, message.subject(), message.payload().length);
-            return Response.ok(DryRuns.action(Map.of("messages", "1"))).build();
+            return DryRuns.answer(DryRuns.action(Map.of("messages", "1")));
         }
-        return idempotency.once(body, () -> {
+        return idempotency.once(body.bytes(), () -> {
             PublishResult result = publisher.publish(account, message);
-            return new Idempotency.Answer(200, result, result, null, null);
+            return new Idempotency.Answer<>(200, result, result, null, null);
         });
     }
 
@@ -83,16 +111,32 @@ public class SubjectMessagesResource {
     @Path("/actions/request")
     @Consumes("application/json")
     @Produces("application/json")
+    @Endpoint(
+            id = "sendRequest",
+            summary = "Send a request",
+            description = "Publishes and waits for the first reply. Needs `messages:read` too.")
     public RequestResult request(
-            @PathParam("account") String account, @QueryParam("timeout") String timeout, byte[] body) {
-        Messaging.Outgoing message = publisher.checked(account, bodies.read(body, MessageSend.class));
+            @PathParam("account") String account,
+            @QueryParam("timeout") @Doc(value = "At most `30s`.", byDefault = "5s") String timeout,
+            Body<MessageSend> body) {
+        Messaging.Outgoing message = publisher.checked(account, body.read());
         return publisher.request(account, message, timeout == null ? DEFAULT_TIMEOUT : timeout(timeout));
     }
 
     @GET
     @Requires(Permission.MESSAGES_READ)
     @Path("/tail")
-    public void tail(@PathParam("account") String account, @QueryParam("subject") String subject) {
+    @Endpoint(
+            id = "tailSubject",
+            summary = "Tail a subject",
+            description = "The answer is a line of JSON four times a second. The last line has `end`. Payloads are "
+                    + "cut at 4,096 bytes. Leaves out the broker's own subjects, replies and the deliveries of "
+                    + "consumers.",
+            parameters = {"SearchText", "SearchExpression", "TailRate", "TailDuration"})
+    @Returns(schema = "MessageTail", media = "application/x-ndjson")
+    public void tail(
+            @PathParam("account") String account,
+            @QueryParam("subject") @Doc(value = "Wildcards allowed.", byDefault = ">") String subject) {
         tails.subject(account, OwnSubjects.watched(subject), message -> Messages.view(message, Tails.PREVIEW));
     }
 

@@ -6,13 +6,15 @@ import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.Messaging;
 import io.penstock.controlplane.clients.broker.RawMessage;
 import io.penstock.controlplane.clients.broker.StreamScans;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.controlplane.streams.stream.MessageResource;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -68,7 +70,8 @@ public class Tails {
     record Line(List<?> data, long shown, long dropped, long removed, String position, End end) {}
 
     /** {@code code} is {@code duration_over} or an error code. */
-    record End(String code, String detail) {}
+    @Schema(name = "TailEnd")
+    record End(@Doc("`duration_over`, or an error code.") String code, String detail) {}
 
     private record Options(int rate, Duration duration, MessageFilter filter) {}
 

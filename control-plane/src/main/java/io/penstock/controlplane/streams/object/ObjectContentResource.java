@@ -2,9 +2,11 @@ package io.penstock.controlplane.streams.object;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.StreamScans;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.RequestBounds;
 import io.penstock.controlplane.platform.web.Requires;
@@ -13,6 +15,8 @@ import io.penstock.controlplane.streams.message.StreamedAnswer;
 import io.penstock.controlplane.streams.stream.Buckets;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.GET;
@@ -32,6 +36,7 @@ import org.jboss.logging.Logger;
 
 /** Uploads and downloads the contents of objects, streamed and verified. */
 @Path("/v1/accounts/{account}/objects")
+@Tag("objects")
 @RunOnVirtualThread
 public class ObjectContentResource {
     private static final Logger LOG = Logger.getLogger(ObjectContentResource.class);
@@ -70,14 +75,24 @@ public class ObjectContentResource {
     @Path("/{bucket}/contents/{item:.+}")
     @Requires(Permission.MESSAGES_WRITE)
     @Produces("application/json")
+    @Endpoint(
+            id = "uploadObject",
+            summary = "Upload an object",
+            description = "Streamed, up to 1 GiB. Replaces an object of this name once all of it is stored. A "
+                    + "failed upload changes nothing.")
     public ObjectResource.ObjectItem upload(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @PathParam("item") String item,
-            @QueryParam("name") String name,
-            @QueryParam("description") String description,
-            @QueryParam("create_only") boolean createOnly,
-            @HeaderParam("Repr-Digest") String digest,
+            @QueryParam("name")
+                    @Doc("Takes the place of the name in the path (send `-` there), for names such as `..` that a "
+                            + "path cannot carry.")
+                    String name,
+            @QueryParam("description") @Doc("Kept with the object.") String description,
+            @QueryParam("create_only") @Doc(value = "409 when the object exists.", byDefault = "false")
+                    boolean createOnly,
+            @HeaderParam("Repr-Digest") @Doc("`sha-256=:<base64>:`. Content with another digest gets 422.")
+                    String digest,
             InputStream content) {
         JsonNode config = buckets.find(account, bucket, ObjectForm.OBJECTS, Permission.MESSAGES_WRITE)
                 .info()
@@ -97,11 +112,21 @@ public class ObjectContentResource {
     @GET
     @Path("/{bucket}/contents/{item:.+}")
     @Requires(Permission.MESSAGES_READ)
+    @Endpoint(
+            id = "downloadObject",
+            summary = "Download an object",
+            description = "Streamed, and verified against the stored size and digest. A damaged object gets 409, or"
+                    + " the connection is cut before `Content-Length` is reached. A link to an object is "
+                    + "followed. Audited.")
+    @Returns(media = "application/octet-stream", headers = "Repr-Digest")
     public void download(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @PathParam("item") String item,
-            @QueryParam("name") String name) {
+            @QueryParam("name")
+                    @Doc("Takes the place of the name in the path (send `-` there), for names such as `..` that a "
+                            + "path cannot carry.")
+                    String name) {
         String wanted = name == null ? item : name;
         String org = access.require(account, Permission.MESSAGES_READ).orgId();
         slots.run(Slots.Kind.TRANSFER, org, () -> {

@@ -4,14 +4,21 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.Buckets;
 import io.penstock.controlplane.streams.stream.PublishChecks;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -23,12 +30,13 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.Map;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Object buckets and what is known of their objects. */
 @Path("/v1/accounts/{account}/objects")
+@Tag("objects")
 @Produces("application/json")
 @RunOnVirtualThread
 public class ObjectResource {
@@ -43,21 +51,28 @@ public class ObjectResource {
     }
 
     /** What an object stands for instead of its own content. */
-    public record ObjectLink(String bucket, String name) {}
+    @Schema
+    public record ObjectLink(String bucket, @Nullable String name) {}
 
     /** An object. */
+    @Schema
     public record ObjectItem(
             String name,
-            String description,
-            long size,
+            @Nullable String description,
+            @Doc("Bytes.") long size,
             long chunks,
-            String digest,
+            @Nullable String digest,
+
+            @Nullable @Doc(type = "string", format = "date-time")
             JsonNode modifiedAt,
+
             Map<String, String> metadata,
-            ObjectLink link) {}
+            @Nullable ObjectLink link) {}
 
     @GET
     @Requires(Permission.OBJECTS_READ)
+    @Endpoint(id = "listObjectBuckets", summary = "List an object buckets")
+    @Returns(schema = "ObjectBucketPage")
     public Paging.Page<ObjectNode> list(
             @PathParam("account") String account, @QueryParam("allow_stale") boolean allowStale, @Context UriInfo uri) {
         return buckets.list(account, ObjectForm.OBJECTS, Permission.OBJECTS_READ, allowStale, uri);
@@ -66,18 +81,22 @@ public class ObjectResource {
     @POST
     @Requires(Permission.OBJECTS_WRITE)
     @Consumes("application/json")
-    public Response create(
+    @Endpoint(id = "createObjectBucket", summary = "Create an object bucket", parameters = "IdemKey")
+    @Returns(status = 201, schema = "ObjectBucket")
+    public RestResponse<ObjectNode> create(
             @PathParam("account") String account,
             @QueryParam("dry_run") boolean dryRun,
             @QueryParam("replace_deleted") boolean replaceDeleted,
-            byte[] body) {
+            @Doc(schema = "ObjectBucketCreate") Body<ObjectNode> body) {
         return buckets.create(account, ObjectForm.OBJECTS, Permission.OBJECTS_WRITE, dryRun, replaceDeleted, body);
     }
 
     @GET
     @Requires(Permission.OBJECTS_READ)
     @Path("/{bucket}")
-    public Response get(@PathParam("account") String account, @PathParam("bucket") String bucket) {
+    @Endpoint(id = "getObjectBucket", summary = "Get an object bucket")
+    @Returns(schema = "ObjectBucket")
+    public RestResponse<ObjectNode> get(@PathParam("account") String account, @PathParam("bucket") String bucket) {
         return buckets.get(account, bucket, ObjectForm.OBJECTS, Permission.OBJECTS_READ);
     }
 
@@ -85,19 +104,22 @@ public class ObjectResource {
     @Requires(Permission.OBJECTS_WRITE)
     @Path("/{bucket}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(
+    @Endpoint(id = "updateObjectBucket", summary = "Change an object bucket", parameters = "IfMatchRequired")
+    @Returns(schema = "ObjectBucket")
+    public RestResponse<ObjectNode> update(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
+            @Doc(schema = "ObjectBucketPatch") Body<ObjectNode> body) {
         return buckets.update(account, bucket, ObjectForm.OBJECTS, Permission.OBJECTS_WRITE, ifMatch, dryRun, body);
     }
 
     @DELETE
     @Requires(Permission.OBJECTS_WRITE)
     @Path("/{bucket}")
-    public Response delete(
+    @Endpoint(id = "deleteObjectBucket", summary = "Delete an object bucket", parameters = "IfMatchRequired")
+    public RestResponse<Object> delete(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @HeaderParam("If-Match") String ifMatch,
@@ -111,17 +133,20 @@ public class ObjectResource {
     @Requires(Permission.OBJECTS_WRITE)
     @Path("/{bucket}/actions/restore")
     @Consumes("application/json")
-    public Response restore(
+    @Endpoint(id = "restoreObjectBucket", summary = "Restore a deleted object bucket", parameters = "IdemKey")
+    @Returns(schema = "ObjectBucket")
+    public RestResponse<ObjectNode> restore(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
+            Body<Void> body) {
         return buckets.restore(account, bucket, ObjectForm.OBJECTS, Permission.OBJECTS_WRITE, dryRun, body);
     }
 
     @GET
     @Requires(Permission.OBJECTS_READ)
     @Path("/{bucket}/items")
+    @Endpoint(id = "listObjects", summary = "List objects")
     public Paging.Page<ObjectItem> items(
             @PathParam("account") String account, @PathParam("bucket") String bucket, @Context UriInfo uri) {
         Window window = paging.window(uri);
@@ -133,11 +158,15 @@ public class ObjectResource {
     @GET
     @Requires(Permission.OBJECTS_READ)
     @Path("/{bucket}/items/{item:.+}")
+    @Endpoint(id = "getObject", summary = "Get what is known of an object")
     public ObjectItem getItem(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @PathParam("item") String item,
-            @QueryParam("name") String name) {
+            @QueryParam("name")
+                    @Doc("Takes the place of the name in the path (send `-` there), for names such as `..` that a "
+                            + "path cannot carry.")
+                    String name) {
         buckets.find(account, bucket, ObjectForm.OBJECTS, Permission.OBJECTS_READ);
         return ObjectItems.view(items.get(account, bucket, name == null ? item : name));
     }
@@ -145,20 +174,24 @@ public class ObjectResource {
     @DELETE
     @Requires(Permission.OBJECTS_WRITE)
     @Path("/{bucket}/items/{item:.+}")
-    public Response deleteItem(
+    @Endpoint(id = "deleteObject", summary = "Delete an object")
+    public RestResponse<Object> deleteItem(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @PathParam("item") String item,
-            @QueryParam("name") String name,
+            @QueryParam("name")
+                    @Doc("Takes the place of the name in the path (send `-` there), for names such as `..` that a "
+                            + "path cannot carry.")
+                    String name,
             @QueryParam("dry_run") boolean dryRun) {
         StreamAccess.Found found = buckets.find(account, bucket, ObjectForm.OBJECTS, Permission.OBJECTS_WRITE);
         String object = name == null ? item : name;
         if (dryRun) {
             long size = items.get(account, bucket, object).meta().path("size").asLong();
             PublishChecks.requireAcceptedBy(found.info(), 0);
-            return Response.ok(DryRuns.action(Map.of("bytes", size))).build();
+            return DryRuns.answer(DryRuns.action(Map.of("bytes", size)));
         }
         items.delete(account, bucket, object);
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 }

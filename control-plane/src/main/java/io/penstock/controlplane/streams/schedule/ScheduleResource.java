@@ -2,9 +2,14 @@ package io.penstock.controlplane.streams.schedule;
 
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
@@ -14,6 +19,7 @@ import io.penstock.controlplane.streams.stream.Publishing;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.streams.stream.StreamForms;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Size;
@@ -26,14 +32,15 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Schedules of a stream with {@code allow_msg_schedules}. */
 @Path("/v1/accounts/{account}/streams/{stream}/schedules")
+@Tag("streams")
 @Produces("application/json")
 @RunOnVirtualThread
 public class ScheduleResource {
@@ -44,7 +51,6 @@ public class ScheduleResource {
     private final Paging paging;
     private final PublishChecks checks;
     private final Clock clock;
-    private final Bodies bodies;
     private final Idempotency idempotency;
 
     ScheduleResource(
@@ -53,56 +59,86 @@ public class ScheduleResource {
             Paging paging,
             PublishChecks checks,
             Clock clock,
-            Bodies bodies,
             Idempotency idempotency) {
         this.access = access;
         this.schedules = schedules;
         this.paging = paging;
         this.checks = checks;
         this.clock = clock;
-        this.bodies = bodies;
         this.idempotency = idempotency;
     }
 
     /** A stored schedule. */
+    @Schema(description = "A message that makes the stream store others at given times.")
     public record Schedule(
-            String subject,
-            String seq,
+            @Doc("A subject has one schedule.") String subject,
+            @Doc(format = "uint64") String seq,
             String pattern,
-            String timeZone,
+            @Nullable String timeZone,
             String target,
-            String source,
-            String ttl,
+            @Nullable String source,
+            @Nullable String ttl,
             boolean rollup,
+
+            @Nullable @Doc(value = "Null when it is not known.", format = "date-time")
             String nextAt,
-            String createdAt,
-            Map<String, List<String>> headers,
-            long size,
+
+            @Doc(format = "date-time") String createdAt,
+            @Doc("Without those that define the schedule.") Map<String, List<String>> headers,
+            @Doc("Payload bytes, whole.") long size,
             Messages.Payload payload) {}
 
     /** A new schedule. */
+    @Schema(input = true)
     public record ScheduleCreate(
-            @NotNull(message = "a subject is needed") String subject,
-            @NotNull(message = "a pattern is needed") String pattern,
-            @NotNull(message = "a target is needed") String target,
+            @Doc(value = "A subject of the stream, without wildcards.", maxLength = 255)
+            @NotNull(message = "a subject is needed")
+            String subject,
+
+            @Doc(
+                    value = "`@at 2027-01-01T09:00:00Z`, `@every 5m`, `@hourly` and the like, or cron with six "
+                            + "fields, seconds first.",
+                    maxLength = 255)
+            @NotNull(message = "a pattern is needed")
+            String pattern,
+
+            @Doc(value = "Another subject of the stream, which gets the messages.", maxLength = 255)
+            @NotNull(message = "a target is needed")
+            String target,
+
+            @Doc(value = "An IANA name, for cron.", maxLength = 255)
             String timeZone,
+
+            @Doc(value = "Copies the last message of this subject instead of `payload`.", maxLength = 255)
             String source,
+
+            @Doc(value = "Life of each message; needs `allow_msg_ttl`.", format = "duration-go")
             String ttl,
+
+            @Doc("Each message replaces the earlier ones on `target`.")
             Boolean rollup,
-            @Size(max = 64, message = "at most 64 headers") Map<String, String> headers,
+
+            @Doc("At most 64; none that begins with `Nats-`.") @Size(max = 64, message = "at most 64 headers")
+            Map<String, String> headers,
+
             String payload,
 
-            @Pattern(regexp = "utf8|base64", message = "utf8 or base64")
+            @Doc(values = {"utf8", "base64"}) @Pattern(regexp = "utf8|base64", message = "utf8 or base64")
             String encoding,
 
+            @Doc("Replaces a schedule on the subject; without it that is 409.")
             Boolean replace) {}
 
     @GET
     @Requires(Permission.MESSAGES_READ)
+    @Endpoint(
+            id = "listSchedules",
+            summary = "List schedules",
+            description = "Oldest first. `page[size]` at most 100. A page can be short and still have a next one.")
     public Paging.Page<Schedule> list(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
-            @QueryParam("filter") String filter,
+            @QueryParam("filter") @Doc("Only these subjects; wildcards allowed.") String filter,
             @Context UriInfo uri) {
         Window window = paging.window(uri, MAX_PAGE);
         StreamSubjects.Page<Schedule> page =
@@ -113,12 +149,18 @@ public class ScheduleResource {
     @POST
     @Requires(Permission.MESSAGES_WRITE)
     @Consumes("application/json")
-    public Response create(
+    @Endpoint(
+            id = "createSchedule",
+            summary = "Schedule messages",
+            description = "The stream needs `allow_msg_schedules`. A dry run does not check `pattern` and `time_zone`.",
+            parameters = "IdemKey")
+    @Returns(status = 201, headers = "Location")
+    public RestResponse<Schedule> create(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        ScheduleCreate form = bodies.read(body, ScheduleCreate.class);
+            Body<ScheduleCreate> body) {
+        ScheduleCreate form = body.read();
         StreamAccess.Found found = find(account, stream, Permission.MESSAGES_WRITE);
         ScheduleForm.Draft draft = ScheduleForm.draft(found, form);
         boolean replace = Boolean.TRUE.equals(form.replace());
@@ -126,11 +168,10 @@ public class ScheduleResource {
             long replaced = schedules.toReplace(found, form.subject(), replace);
             ScheduleForm.requireAccepted(found, draft, clock.instant());
             checks.requireAccepted(account, draft.subject(), draft.payload().length);
-            return Response.ok(DryRuns.action(Map.of("messages", replaced == 0 ? "0" : "1")))
-                    .build();
+            return DryRuns.answer(DryRuns.action(Map.of("messages", replaced == 0 ? "0" : "1")));
         }
         return idempotency.onceResuming(
-                body,
+                body.bytes(),
                 earlier -> Idempotency.Answer.created(
                         schedules.create(found, draft, replace, earlier), null, Schedules.path(found, form.subject())));
     }
@@ -138,6 +179,7 @@ public class ScheduleResource {
     @GET
     @Requires(Permission.MESSAGES_READ)
     @Path("/{subject:.+}")
+    @Endpoint(id = "getSchedule", summary = "Get a schedule")
     public Schedule get(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
@@ -148,7 +190,8 @@ public class ScheduleResource {
     @DELETE
     @Requires(Permission.MESSAGES_WRITE)
     @Path("/{subject:.+}")
-    public Response cancel(
+    @Endpoint(id = "cancelSchedule", summary = "Cancel a schedule")
+    public RestResponse<Object> cancel(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("subject") String subject,
@@ -157,10 +200,10 @@ public class ScheduleResource {
         Messages.Message schedule = schedules.stored(found, Publishing.inPath(subject));
         if (dryRun) {
             StreamForms.requireAllowed(found.info(), "deny_purge");
-            return Response.ok(DryRuns.action(Map.of("messages", "1"))).build();
+            return DryRuns.answer(DryRuns.action(Map.of("messages", "1")));
         }
         schedules.cancel(found, schedule);
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     private StreamAccess.Found find(String account, String stream, Permission permission) {

@@ -9,21 +9,22 @@ import io.penstock.controlplane.clients.broker.StreamPlace;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.clients.command.DryRuns;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Listing;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.jboss.resteasy.reactive.RestResponse;
+import org.jboss.resteasy.reactive.RestResponse.ResponseBuilder;
 
 /** What key-value and object buckets have in common: each is a stream of a certain form, made, changed and deleted as one. */
 @ApplicationScoped
@@ -35,7 +36,6 @@ public class Buckets {
     private final Removals removals;
     private final ObjectMapper json;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
 
     Buckets(
@@ -44,14 +44,12 @@ public class Buckets {
             Removals removals,
             ObjectMapper json,
             Paging paging,
-            Bodies bodies,
             Idempotency idempotency) {
         this.access = access;
         this.streams = streams;
         this.removals = removals;
         this.json = json;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
     }
 
@@ -84,9 +82,14 @@ public class Buckets {
                 .without(listed.missingRegions());
     }
 
-    public Response create(
-            String account, Form form, Permission permission, boolean dryRun, boolean replaceDeleted, byte[] body) {
-        ObjectNode given = bodies.object(body);
+    public RestResponse<ObjectNode> create(
+            String account,
+            Form form,
+            Permission permission,
+            boolean dryRun,
+            boolean replaceDeleted,
+            Body<ObjectNode> body) {
+        ObjectNode given = body.object();
         Boolean protection = StreamForms.takeProtection(given);
         ObjectNode settings = ConfigCodec.merge(NODES.objectNode(), form.codec().toBroker(given));
         String name = settings.path("name").asText();
@@ -101,17 +104,16 @@ public class Buckets {
                 protection == null ? ground.protects() : protection,
                 replaceDeleted);
         if (dryRun) {
-            return Response.ok(changed(NODES.objectNode(), view(form, streams.tryCreate(account, ground, wish))))
-                    .build();
+            return DryRuns.answer(changed(NODES.objectNode(), view(form, streams.tryCreate(account, ground, wish))));
         }
-        return idempotency.onceResuming(body, earlier -> {
+        return idempotency.onceResuming(body.bytes(), earlier -> {
             ObjectNode made = view(form, streams.create(account, ground, wish.after(earlier)));
             return Idempotency.Answer.created(
                     made, made.path("etag").asText(), form.kind().path(account, wish.name()));
         });
     }
 
-    public Response get(String account, String bucket, Form form, Permission permission) {
+    public RestResponse<ObjectNode> get(String account, String bucket, Form form, Permission permission) {
         return answer(show(account, bucket, form, permission));
     }
 
@@ -119,15 +121,15 @@ public class Buckets {
         return view(form, find(account, bucket, form, permission));
     }
 
-    public Response update(
+    public RestResponse<ObjectNode> update(
             String account,
             String bucket,
             Form form,
             Permission permission,
             String ifMatch,
             boolean dryRun,
-            byte[] body) {
-        ObjectNode given = bodies.object(body);
+            Body<ObjectNode> body) {
+        ObjectNode given = body.object();
         Boolean protection = StreamForms.takeProtection(given);
         refuseName(given);
         ObjectNode settings = form.codec().toBroker(given);
@@ -140,12 +142,12 @@ public class Buckets {
             StreamAccess.Found after = streams.tryUpdate(current, config);
             ObjectNode out = json.valueToTree(changed(before, view(form, after)));
             out.set("impact", removals.impact(current, after.info().path("config")));
-            return Response.ok(out).build();
+            return DryRuns.answer(out);
         }
         return answer(view(form, streams.update(current, form.kind(), config)));
     }
 
-    public Response delete(
+    public RestResponse<Object> delete(
             String account,
             String bucket,
             Form form,
@@ -162,33 +164,31 @@ public class Buckets {
             }
             StreamRecord deleted = access.deleted(account, form.kind().stream(bucket), permission);
             if (dryRun) {
-                return Response.ok(DryRuns.action(affected(streams.remains(deleted))))
-                        .build();
+                return DryRuns.answer(DryRuns.action(affected(streams.remains(deleted))));
             }
             streams.purge(deleted);
-            return Response.noContent().build();
+            return RestResponse.noContent();
         }
         Etags.require(ifMatch, current.etag());
         if (dryRun) {
             Instant until = streams.restorableUntil(current, permanent);
-            return Response.ok(new DryRun(true, NODES.arrayNode(), affected(current.info()), List.of(), until))
-                    .build();
+            return DryRuns.answer(new DryRun(true, NODES.arrayNode(), affected(current.info()), List.of(), until));
         }
         streams.delete(current, form.kind(), permanent);
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
-    public Response restore(
-            String account, String bucket, Form form, Permission permission, boolean dryRun, byte[] body) {
-        bodies.nothing(body);
+    public RestResponse<ObjectNode> restore(
+            String account, String bucket, Form form, Permission permission, boolean dryRun, Body<Void> body) {
+        body.requireEmpty();
         String stream = form.kind().stream(bucket);
         if (dryRun) {
             streams.tryRestore(access.deleted(account, stream, permission));
-            return Response.ok(DryRuns.action(Map.of())).build();
+            return DryRuns.answer(DryRuns.action(Map.of()));
         }
-        return idempotency.onceResuming(body, earlier -> {
+        return idempotency.onceResuming(body.bytes(), earlier -> {
             ObjectNode back = view(form, streams.restoreAgain(account, stream, permission, earlier));
-            return new Idempotency.Answer(200, back, back, back.path("etag").asText(), null);
+            return new Idempotency.Answer<>(200, back, back, back.path("etag").asText(), null);
         });
     }
 
@@ -234,7 +234,9 @@ public class Buckets {
         return new DryRun(true, Views.changes(before, after), Map.of(), List.of(), null);
     }
 
-    public static Response answer(ObjectNode shown) {
-        return Response.ok(shown).header("ETag", shown.path("etag").asText()).build();
+    public static RestResponse<ObjectNode> answer(ObjectNode shown) {
+        return ResponseBuilder.ok(shown)
+                .header("ETag", shown.path("etag").asText())
+                .build();
     }
 }

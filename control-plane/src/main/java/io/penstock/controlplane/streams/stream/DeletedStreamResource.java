@@ -1,5 +1,9 @@
 package io.penstock.controlplane.streams.stream;
 
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Paging;
@@ -17,6 +21,7 @@ import java.util.List;
 
 /** What can be restored of an account's streams and buckets. */
 @Path("/v1/accounts/{account}/deleted-streams")
+@Tag("streams")
 @Produces("application/json")
 @RunOnVirtualThread
 public class DeletedStreamResource {
@@ -31,17 +36,22 @@ public class DeletedStreamResource {
     }
 
     /** A deleted stream or bucket that can be restored. */
+    @Schema(description = "A deleted stream or bucket that can be restored.")
     public record DeletedStream(
-            String accountId,
-            String name,
+            @Doc(id = "acct") String accountId,
+            @Doc(schema = "StreamName") String name,
+
+            @Doc(values = {"stream", "kv_bucket", "object_bucket"})
             String kind,
-            String messages,
+
+            @Doc(format = "uint64") String messages,
             long bytes,
             Instant deletedAt,
             Instant purgeAt) {}
 
     @GET
     @Requires(Permission.STREAMS_READ)
+    @Endpoint(id = "listDeletedStreams", summary = "List deleted streams and buckets that can be restored")
     public Paging.Page<DeletedStream> list(@PathParam("account") String account, @Context UriInfo uri) {
         Window window = paging.window(uri);
         List<StreamRecord> rows = access.require(

@@ -4,10 +4,13 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
@@ -15,12 +18,13 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
-import jakarta.ws.rs.core.Response;
 import java.math.BigInteger;
 import java.util.Map;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Single messages of a stream, by sequence. */
 @Path("/v1/accounts/{account}/streams/{stream}/messages")
+@Tag("streams")
 @Produces("application/json")
 @RunOnVirtualThread
 public class MessageResource {
@@ -37,6 +41,11 @@ public class MessageResource {
     @GET
     @Requires(Permission.MESSAGES_READ)
     @Path("/{seq}")
+    @Endpoint(
+            id = "getMessage",
+            summary = "Read one message whole",
+            description = "The payload is never cut, whatever its size. Its bytes are the UTF-8 of `data`, or its "
+                    + "base64 decoding.")
     public Messages.Message get(
             @PathParam("account") String account, @PathParam("stream") String stream, @PathParam("seq") String seq) {
         long number = sequence(seq);
@@ -51,11 +60,12 @@ public class MessageResource {
     @DELETE
     @Requires(Permission.STREAMS_WRITE)
     @Path("/{seq}")
-    public Response delete(
+    @Endpoint(id = "deleteMessage", summary = "Delete one message")
+    public RestResponse<Object> delete(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("seq") String seq,
-            @QueryParam("erase") boolean erase,
+            @QueryParam("erase") @Doc(value = "Overwrite the bytes on disk.", byDefault = "false") boolean erase,
             @QueryParam("dry_run") boolean dryRun) {
         long number = sequence(seq);
         access.require(account, stream, Permission.STREAMS_WRITE);
@@ -65,7 +75,7 @@ public class MessageResource {
             if (jetStream.message(account, stream, wanted).isEmpty()) {
                 throw ProblemException.notFound();
             }
-            return Response.ok(DryRuns.action(Map.of("messages", "1"))).build();
+            return DryRuns.answer(DryRuns.action(Map.of("messages", "1")));
         }
         ObjectNode body =
                 JsonNodeFactory.instance.objectNode().put("seq", number).put("no_erase", !erase);
@@ -75,7 +85,7 @@ public class MessageResource {
                 StreamKind.STREAM.path(account, stream) + "/messages/" + seq,
                 Map.of("erase", erase),
                 () -> jetStream.call(account, "STREAM.MSG.DELETE." + stream, body));
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     /** The query parameter `max_payload`. */

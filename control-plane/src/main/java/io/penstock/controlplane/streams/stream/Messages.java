@@ -2,6 +2,8 @@ package io.penstock.controlplane.streams.stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.RawMessage;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.support.web.ApiJson;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -21,8 +23,14 @@ public final class Messages {
     private Messages() {}
 
     /** A message. `size` is of the whole payload; `seq` is null for one that no stream gave. */
+    @Schema
     public record Message(
-            String seq, String time, String subject, Map<String, List<String>> headers, long size, Payload payload) {
+            @Doc(format = "uint64") String seq,
+            @Doc(format = "date-time") String time,
+            String subject,
+            Map<String, List<String>> headers,
+            @Doc("Payload bytes, whole.") long size,
+            Payload payload) {
         /** The header's first value, or null. */
         public String header(String name) {
             return headers.containsKey(name) ? headers.get(name).getFirst() : null;
@@ -36,7 +44,8 @@ public final class Messages {
     }
 
     /** The payload as text when it is text, as base64 else. */
-    public record Payload(String encoding, String data, boolean truncated) {}
+    @Schema
+    public record Payload(@Doc(values = {"utf8", "base64"}) String encoding, String data, boolean truncated) {}
 
     public static Message view(JsonNode message, int preview) {
         return view(RawMessage.of(message), preview);

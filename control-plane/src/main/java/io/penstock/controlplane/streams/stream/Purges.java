@@ -5,9 +5,12 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
+import jakarta.annotation.Nullable;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.validation.constraints.Pattern;
 import java.math.BigInteger;
@@ -31,17 +34,27 @@ public class Purges {
     }
 
     /** What to purge; nothing given means everything. */
+    @Schema(input = true)
     public record PurgeRequest(
+            @Doc("Only messages of these subjects; wildcards allowed.")
             String subject,
 
+            @Doc(value = "Purge messages before this sequence.", format = "uint64")
             @Pattern(regexp = "\\d{1,20}", message = "a sequence as a string of digits")
             String seq,
 
+            @Doc(value = "Keep so many of the newest messages.", format = "uint64")
             @Pattern(regexp = "\\d{1,20}", message = "a count as a string of digits")
             String keep) {}
 
     /** What would go; null where the broker cannot tell. */
-    public record WouldPurge(String messages, Long bytes) {}
+    @Schema
+    public record WouldPurge(
+            @Nullable @Doc(value = "Null where the broker cannot tell.", format = "uint64")
+            String messages,
+
+            @Nullable @Doc("Null when only a part is purged: the broker does not tell.")
+            Long bytes) {}
 
     static void check(PurgeRequest form) {
         if (form.seq() != null && form.keep() != null) {

@@ -9,17 +9,22 @@ import io.penstock.controlplane.clients.broker.Statuses;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.clients.command.DryRuns;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
-import io.penstock.support.web.ApiJson;
 import io.penstock.controlplane.platform.web.Listing;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.ApiJson;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
@@ -33,15 +38,17 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jboss.resteasy.reactive.RestResponse;
+import org.jboss.resteasy.reactive.RestResponse.ResponseBuilder;
 
 /** Streams, as the broker has them. */
 @Path("/v1/accounts/{account}/streams")
+@Tag("streams")
 @Produces("application/json")
 @RunOnVirtualThread
 public class StreamResource {
@@ -55,7 +62,6 @@ public class StreamResource {
     private final Purges purges;
     private final Removals removals;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
 
     StreamResource(
@@ -67,7 +73,6 @@ public class StreamResource {
             Purges purges,
             Removals removals,
             Paging paging,
-            Bodies bodies,
             Idempotency idempotency) {
         this.access = access;
         this.jetStream = jetStream;
@@ -77,20 +82,29 @@ public class StreamResource {
         this.purges = purges;
         this.removals = removals;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
     }
 
     /** A subject and how many messages it has. */
-    public record SubjectCount(String subject, String messages) {}
+    @Schema
+    public record SubjectCount(
+            String subject, @Doc(format = "uint64") String messages) {}
 
     @GET
     @Requires(Permission.STREAMS_READ)
+    @Endpoint(id = "listStreams", summary = "List streams")
+    @Returns(schema = "StreamPage")
     public Paging.Page<ObjectNode> list(
             @PathParam("account") String account,
-            @QueryParam("subject") String subject,
+            @QueryParam("subject") @Doc("Only streams that keep this subject.") String subject,
             @QueryParam("allow_stale") boolean allowStale,
-            @QueryParam("include_buckets") @DefaultValue("true") boolean includeBuckets,
+            @QueryParam("include_buckets")
+                    @DefaultValue("true")
+                    @Doc(
+                            value =
+                                    "False leaves out the streams that keep key-value and object buckets (`KV_…`, `OBJ_…`).",
+                            byDefault = "true")
+                    boolean includeBuckets,
             @QueryParam("include_status") boolean includeStatus,
             @Context UriInfo uri) {
         StreamAccess.Listed listed =
@@ -111,12 +125,14 @@ public class StreamResource {
     @POST
     @Requires(Permission.STREAMS_WRITE)
     @Consumes("application/json")
-    public Response create(
+    @Endpoint(id = "createStream", summary = "Create a stream", parameters = "IdemKey")
+    @Returns(status = 201, schema = "Stream", dryRun = "StreamDryRun")
+    public RestResponse<ObjectNode> create(
             @PathParam("account") String account,
             @QueryParam("dry_run") boolean dryRun,
             @QueryParam("replace_deleted") boolean replaceDeleted,
-            byte[] body) {
-        ObjectNode given = bodies.object(body);
+            @Doc(schema = "StreamCreate") Body<ObjectNode> body) {
+        ObjectNode given = body.object();
         Boolean protection = StreamForms.takeProtection(given);
         ObjectNode config = Configs.STREAM.toBroker(given);
         StreamForms.requireName(config);
@@ -128,10 +144,9 @@ public class StreamResource {
                 replaceDeleted);
         if (dryRun) {
             StreamAccess.Found made = streams.tryCreate(account, ground, wish);
-            return Response.ok(dryRun(made, Views.changes(NODES.objectNode(), Streams.shown(wish.config()))))
-                    .build();
+            return DryRuns.answer(dryRun(made, Views.changes(NODES.objectNode(), Streams.shown(wish.config()))));
         }
-        return idempotency.onceResuming(body, earlier -> {
+        return idempotency.onceResuming(body.bytes(), earlier -> {
             ObjectNode made = StreamAccess.view(streams.create(account, ground, wish.after(earlier)));
             return Idempotency.Answer.created(
                     made, made.path("etag").asText(), StreamKind.STREAM.path(account, wish.name()));
@@ -141,7 +156,9 @@ public class StreamResource {
     @GET
     @Requires(Permission.STREAMS_READ)
     @Path("/{stream}")
-    public Response get(
+    @Endpoint(id = "getStream", summary = "Read a stream")
+    @Returns(schema = "Stream")
+    public RestResponse<ObjectNode> get(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @QueryParam("region") String region,
@@ -151,12 +168,14 @@ public class StreamResource {
         if (includeStatus) {
             addStatus(account, List.of(shown));
         }
-        return Response.ok(shown).header("ETag", found.etag()).build();
+        return ResponseBuilder.ok(shown).header("ETag", found.etag()).build();
     }
 
     @GET
     @Requires(Permission.STREAMS_READ)
     @Path("/{stream}/status")
+    @Endpoint(id = "getStreamStatus", summary = "State and lag of mirror and sources; dropped and refused messages")
+    @Returns(schema = "StreamStatus")
     public ObjectNode status(@PathParam("account") String account, @PathParam("stream") String stream) {
         access.require(account, stream, Permission.STREAMS_READ);
         return statuses.stream(account, stream);
@@ -166,14 +185,16 @@ public class StreamResource {
     @Requires(Permission.STREAMS_WRITE)
     @Path("/{stream}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(
+    @Endpoint(id = "updateStream", summary = "Change a stream", parameters = "IfMatchRequired")
+    @Returns(schema = "Stream", dryRun = "StreamDryRun")
+    public RestResponse<ObjectNode> update(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("region") String region,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        ObjectNode given = bodies.object(body);
+            @Doc(schema = "StreamPatch") Body<ObjectNode> body) {
+        ObjectNode given = body.object();
         Boolean protection = StreamForms.takeProtection(given);
         ObjectNode patch = Configs.STREAM.toBroker(given);
         StreamAccess.Found current = access.find(account, stream, region, Permission.STREAMS_WRITE);
@@ -184,7 +205,7 @@ public class StreamResource {
             JsonNode next = after.info().path("config");
             ObjectNode out = dryRun(after, Streams.changes(current, next));
             out.set("impact", removals.impact(current, next));
-            return Response.ok(out).build();
+            return DryRuns.answer(out);
         }
         return answer(streams.update(current, StreamKind.STREAM, config));
     }
@@ -192,7 +213,12 @@ public class StreamResource {
     @DELETE
     @Requires(Permission.STREAMS_WRITE)
     @Path("/{stream}")
-    public Response delete(
+    @Endpoint(
+            id = "deleteStream",
+            summary = "Delete a stream with its messages and consumers",
+            parameters = "IfMatchRequired")
+    @Returns(dryRun = "DeleteDryRun")
+    public RestResponse<Object> delete(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @HeaderParam("If-Match") String ifMatch,
@@ -211,34 +237,36 @@ public class StreamResource {
                 return deletionImpact(streams.remains(deleted), null);
             }
             streams.purge(deleted);
-            return Response.noContent().build();
+            return RestResponse.noContent();
         }
         Etags.require(ifMatch, current.etag());
         if (dryRun) {
             return deletionImpact(current.info(), streams.restorableUntil(current, permanent));
         }
         streams.delete(current, StreamKind.STREAM, permanent);
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     @POST
     @Requires(Permission.STREAMS_WRITE)
     @Path("/{stream}/actions/restore")
     @Consumes("application/json")
-    public Response restore(
+    @Endpoint(id = "restoreStream", summary = "Restore a deleted stream", parameters = "IdemKey")
+    @Returns(schema = "Stream")
+    public RestResponse<ObjectNode> restore(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        bodies.nothing(body);
+            Body<Void> body) {
+        body.requireEmpty();
         if (dryRun) {
             streams.tryRestore(access.deleted(account, stream, Permission.STREAMS_WRITE));
-            return Response.ok(DryRuns.action(Map.of())).build();
+            return DryRuns.answer(DryRuns.action(Map.of()));
         }
-        return idempotency.onceResuming(body, earlier -> {
+        return idempotency.onceResuming(body.bytes(), earlier -> {
             ObjectNode back =
                     StreamAccess.view(streams.restoreAgain(account, stream, Permission.STREAMS_WRITE, earlier));
-            return new Idempotency.Answer(200, back, back, back.path("etag").asText(), null);
+            return new Idempotency.Answer<>(200, back, back, back.path("etag").asText(), null);
         });
     }
 
@@ -246,12 +274,14 @@ public class StreamResource {
     @Requires(Permission.STREAMS_WRITE)
     @Path("/{stream}/actions/purge")
     @Consumes("application/json")
-    public Response purge(
+    @Endpoint(id = "purgeStream", summary = "Purge messages", parameters = "IdemKey")
+    @Returns(schema = "PurgeResult", dryRun = "PurgeDryRun")
+    public RestResponse<Object> purge(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        Purges.PurgeRequest form = bodies.read(body, Purges.PurgeRequest.class);
+            @Doc(optional = true) Body<Purges.PurgeRequest> body) {
+        Purges.PurgeRequest form = body.read();
         StreamAccess.Found found = access.find(account, stream, Permission.STREAMS_WRITE);
         Purges.check(form);
         if (found.deletionProtection()) {
@@ -260,22 +290,23 @@ public class StreamResource {
                     "It is protected from deletion, of its messages too. Set deletion_protection to false first.");
         }
         if (dryRun) {
-            return Response.ok(Map.of("would_purge", purges.count(account, stream, form)))
-                    .build();
+            return DryRuns.answer(Map.of("would_purge", purges.count(account, stream, form)));
         }
-        return idempotency.once(body, () -> {
+        return idempotency.once(body.bytes(), () -> {
             Map<String, Object> done = Map.of("purged", purges.purge(account, stream, form));
-            return new Idempotency.Answer(200, done, done, null, null);
+            return new Idempotency.Answer<>(200, done, done, null, null);
         });
     }
 
     @GET
     @Requires(Permission.STREAMS_READ)
     @Path("/{stream}/subjects")
+    @Endpoint(id = "listSubjects", summary = "Subjects with their message counts")
+    @Returns(schema = "SubjectPage")
     public Paging.Page<SubjectCount> subjects(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
-            @QueryParam("filter") String filter,
+            @QueryParam("filter") @Doc("Wildcards allowed; default >.") String filter,
             @Context UriInfo uri) {
         Window window = paging.window(uri);
         access.require(account, stream, Permission.STREAMS_READ);
@@ -291,11 +322,11 @@ public class StreamResource {
         Statuses.addTo(rows, row -> statuses.stream(account, row.path("name").asText()));
     }
 
-    private static Response deletionImpact(JsonNode info, Instant restorableUntil) {
+    private static RestResponse<Object> deletionImpact(JsonNode info, Instant restorableUntil) {
         ObjectNode out = NODES.objectNode();
         out.set("affected", Streams.affected(info));
         out.put("restorable_until", restorableUntil == null ? null : ApiJson.format(restorableUntil));
-        return Response.ok(out).build();
+        return DryRuns.answer(out);
     }
 
     private static ObjectNode dryRun(StreamAccess.Found after, JsonNode changes) {
@@ -307,8 +338,8 @@ public class StreamResource {
         return out;
     }
 
-    private static Response answer(StreamAccess.Found found) {
-        return Response.ok(StreamAccess.view(found))
+    private static RestResponse<ObjectNode> answer(StreamAccess.Found found) {
+        return ResponseBuilder.ok(StreamAccess.view(found))
                 .header("ETag", found.etag())
                 .build();
     }

@@ -1,10 +1,14 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Public;
@@ -13,7 +17,9 @@ import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Self;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.access.PrincipalNames.PrincipalRef;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.Email;
 import jakarta.validation.constraints.NotEmpty;
 import jakarta.validation.constraints.NotNull;
@@ -27,13 +33,14 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Clock;
 import java.time.Instant;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Invitations. */
 @Path("/v1")
+@Tag("access")
 @Produces("application/json")
 @RunOnVirtualThread
 public class InvitationResource {
@@ -42,7 +49,6 @@ public class InvitationResource {
     private final InvitationRepository rows;
     private final Invitations invitations;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
     private final Clock clock;
 
@@ -52,7 +58,6 @@ public class InvitationResource {
             InvitationRepository rows,
             Invitations invitations,
             Paging paging,
-            Bodies bodies,
             Idempotency idempotency,
             Clock clock) {
         this.request = request;
@@ -60,37 +65,46 @@ public class InvitationResource {
         this.rows = rows;
         this.invitations = invitations;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
         this.clock = clock;
     }
 
     /** An invitation as it is shown. */
+    @Schema
     public record Invitation(
-            String id,
-            String organizationId,
+            @Doc(id = "inv") String id,
+            @Doc(id = "org") String organizationId,
+
+            @Nullable @Doc(value = "Null: the whole organisation.", id = "proj")
             String projectId,
-            String email,
-            String role,
+
+            @Doc(format = "email") String email,
+            @Doc(schema = "Role") String role,
+
+            @Doc(values = {"pending", "accepted", "revoked", "expired"})
             String state,
+
             PrincipalRef invitedBy,
             Instant createdAt,
-            Instant expiresAt,
+            @Doc("7 days after the newest mail.") Instant expiresAt,
             Instant lastSentAt,
-            Instant acceptedAt,
+            @Nullable Instant acceptedAt,
             String etag)
             implements Shown {}
 
     /** A new invitation. */
+    @Schema(input = true)
     public record InvitationCreate(
+            @Doc(schema = "Email", required = true)
             @NotEmpty(message = "an e-mail address is needed")
             @Email(message = "this is not an e-mail address")
             @Size(max = 254, message = "at most 254 characters")
             String email,
 
-            @NotNull(message = "a role is needed") String role,
+            @Doc(schema = "Role") @NotNull(message = "a role is needed")
+            String role,
 
-            @Size(max = 64, message = "at most 64 characters")
+            @Nullable @Doc("Null: the whole organisation.") @Size(max = 64, message = "at most 64 characters")
             String projectId) {
         public InvitationCreate {
             email = email == null ? null : email.strip();
@@ -98,8 +112,11 @@ public class InvitationResource {
     }
 
     /** The secret of a mail's link. */
+    @Schema(input = true)
     public record InvitationToken(
-            @NotNull(message = "the token is needed") @Size(min = 20, max = 100, message = "take the whole link")
+            @Doc("From the link of the mail.")
+            @NotNull(message = "the token is needed")
+            @Size(min = 20, max = 100, message = "take the whole link")
             String token) {
         @Override
         public String toString() {
@@ -108,15 +125,28 @@ public class InvitationResource {
     }
 
     /** What the link leads to. */
+    @Schema
     public record InvitationPreview(
-            String organizationName, String email, String role, String invitedBy, Instant expiresAt) {}
+            String organizationName,
+
+            @Doc("The address it was sent to; only its owner can accept.")
+            String email,
+
+            @Doc(schema = "Role") String role,
+            String invitedBy,
+            Instant expiresAt) {}
 
     /** Where one belongs now. */
-    public record InvitationAccepted(String organizationId, String organizationName, String role) {}
+    @Schema
+    public record InvitationAccepted(
+            @Doc(id = "org") String organizationId,
+            String organizationName,
+            @Doc(schema = "Role") String role) {}
 
     @GET
     @Requires(Permission.MEMBERS_READ)
     @Path("/orgs/{org}/invitations")
+    @Endpoint(id = "listInvitations", summary = "List invitations, newest first")
     public Paging.Page<Invitation> list(@PathParam("org") String org, @Context UriInfo uri) {
         Window window = paging.window(uri);
         return tenancy.onOrganization(
@@ -130,9 +160,11 @@ public class InvitationResource {
     @Requires(Permission.MEMBERS_WRITE)
     @Path("/orgs/{org}/invitations")
     @Consumes("application/json")
-    public Response create(@PathParam("org") String org, byte[] body) {
-        InvitationCreate form = bodies.read(body, InvitationCreate.class);
-        return idempotency.once(body, () -> {
+    @Endpoint(id = "createInvitation", summary = "Invite by mail", parameters = "IdemKey")
+    @Returns(status = 201)
+    public RestResponse<Invitation> create(@PathParam("org") String org, Body<InvitationCreate> body) {
+        InvitationCreate form = body.read();
+        return idempotency.once(body.bytes(), () -> {
             Invitations.Sent sent =
                     tenancy.onOrganization(request.principal(), org, scope -> invitations.create(scope, form));
             sent.mail().run();
@@ -144,14 +176,19 @@ public class InvitationResource {
     @GET
     @Requires(Permission.MEMBERS_READ)
     @Path("/invitations/{invitation}")
-    public Response get(@PathParam("invitation") String id) {
+    @Endpoint(id = "getInvitation", summary = "Read an invitation")
+    public RestResponse<Invitation> get(@PathParam("invitation") String id) {
         Invitation found = tenancy.onResource(request.principal(), id, scope -> view(rows.get(scope, id)));
-        return Etags.answer(found);
+        return Etags.ok(found);
     }
 
     @POST
     @Requires(Permission.MEMBERS_WRITE)
     @Path("/invitations/{invitation}/actions/resend")
+    @Endpoint(
+            id = "resendInvitation",
+            summary = "Send the mail again",
+            description = "Makes a new link, valid for 7 days; older ones end. Once a minute, 5 times.")
     public Invitation resend(@PathParam("invitation") String id) {
         Invitations.Sent sent = tenancy.onResource(request.principal(), id, scope -> invitations.resend(scope, id));
         sent.mail().run();
@@ -161,31 +198,36 @@ public class InvitationResource {
     @DELETE
     @Requires(Permission.MEMBERS_WRITE)
     @Path("/invitations/{invitation}")
-    public Response revoke(@PathParam("invitation") String id, @HeaderParam("If-Match") String ifMatch) {
+    @Endpoint(id = "revokeInvitation", summary = "Revoke a pending invitation")
+    public RestResponse<Void> revoke(@PathParam("invitation") String id, @HeaderParam("If-Match") String ifMatch) {
         tenancy.onResource(request.principal(), id, scope -> {
             InvitationEntity row = rows.locked(scope, id);
             Etags.check(ifMatch, Etags.ofVersion(row.version));
             invitations.revoke(scope, row);
             return null;
         });
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     @POST
     @Public
     @Path("/invitations/preview")
     @Consumes("application/json")
-    public InvitationPreview preview(byte[] body) {
-        return invitations.preview(bodies.read(body, InvitationToken.class).token());
+    @Endpoint(id = "previewInvitation", summary = "What the link of an invitation leads to")
+    public InvitationPreview preview(Body<InvitationToken> body) {
+        return invitations.preview(body.read().token());
     }
 
     @POST
     @Self
     @Path("/invitations/accept")
     @Consumes("application/json")
-    public InvitationAccepted accept(byte[] body) {
-        return invitations.accept(
-                request.principal(), bodies.read(body, InvitationToken.class).token());
+    @Endpoint(
+            id = "acceptInvitation",
+            summary = "Accept an invitation",
+            description = "The session's e-mail must be the invited one.")
+    public InvitationAccepted accept(Body<InvitationToken> body) {
+        return invitations.accept(request.principal(), body.read().token());
     }
 
     private Invitation view(InvitationEntity row) {

@@ -1,15 +1,19 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Role;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.NotNull;
 import jakarta.ws.rs.Consumes;
@@ -21,12 +25,13 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.Map;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Members of an organisation. */
 @Path("/v1/orgs/{org}/members")
+@Tag("access")
 @Produces("application/json")
 @RunOnVirtualThread
 public class MemberResource {
@@ -35,32 +40,29 @@ public class MemberResource {
     private final Members members;
     private final RoleAssignments roles;
     private final Paging paging;
-    private final Bodies bodies;
     private final Audit audit;
 
     MemberResource(
-            RequestInfo request,
-            Tenancy tenancy,
-            Members members,
-            RoleAssignments roles,
-            Paging paging,
-            Bodies bodies,
-            Audit audit) {
+            RequestInfo request, Tenancy tenancy, Members members, RoleAssignments roles, Paging paging, Audit audit) {
         this.request = request;
         this.tenancy = tenancy;
         this.members = members;
         this.roles = roles;
         this.paging = paging;
-        this.bodies = bodies;
         this.audit = audit;
     }
 
     /** What may be changed. */
+    @Schema(
+            input = true,
+            description = "Replaces the roles in the whole organisation by this one; roles in projects stay.")
     public record MemberPatch(
-            @NotNull(message = "a role is needed") String role) {}
+            @Doc(schema = "Role") @NotNull(message = "a role is needed")
+            String role) {}
 
     @GET
     @Requires(Permission.MEMBERS_READ)
+    @Endpoint(id = "listMembers", summary = "List members")
     public Paging.Page<Members.Member> list(@PathParam("org") String org, @Context UriInfo uri) {
         Window window = paging.window(uri);
         return paging.slice(window, tenancy.onOrganization(request.principal(), org, members::all), Members.Member::id);
@@ -69,22 +71,27 @@ public class MemberResource {
     @GET
     @Requires(Permission.MEMBERS_READ)
     @Path("/{member}")
-    public Response get(@PathParam("org") String org, @PathParam("member") String member) {
-        return Etags.answer(tenancy.onOrganization(request.principal(), org, scope -> members.get(scope, member)));
+    @Endpoint(id = "getMember", summary = "Read a member")
+    public RestResponse<Members.Member> get(@PathParam("org") String org, @PathParam("member") String member) {
+        return Etags.ok(tenancy.onOrganization(request.principal(), org, scope -> members.get(scope, member)));
     }
 
     @PATCH
     @Requires(Permission.MEMBERS_WRITE)
     @Path("/{member}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(
+    @Endpoint(
+            id = "updateMember",
+            summary = "Change a member's role",
+            description = "Nobody gives what they do not have, raises themselves, or takes the last owner away (409"
+                    + " last_owner).")
+    public RestResponse<Members.Member> update(
             @PathParam("org") String org,
             @PathParam("member") String member,
             @HeaderParam("If-Match") String ifMatch,
-            byte[] body) {
-        Role role =
-                RoleAssignmentResource.role(bodies.read(body, MemberPatch.class).role());
-        return Etags.answer(tenancy.onOrganization(request.principal(), org, scope -> {
+            Body<MemberPatch> body) {
+        Role role = RoleAssignmentResource.role(body.read().role());
+        return Etags.ok(tenancy.onOrganization(request.principal(), org, scope -> {
             Etags.check(ifMatch, members.get(scope, member).etag());
             roles.replace(scope, member, role);
             return members.get(scope, member);
@@ -95,7 +102,12 @@ public class MemberResource {
     @DELETE
     @Requires(value = Permission.ORGANIZATION_READ, somewhere = true)
     @Path("/{member}")
-    public Response remove(
+    @Endpoint(
+            id = "removeMember",
+            summary = "Remove a member, or leave",
+            description = "Needs members:write, except for oneself. Personal tokens of the person in this "
+                    + "organisation end at once.")
+    public RestResponse<Void> remove(
             @PathParam("org") String org, @PathParam("member") String member, @HeaderParam("If-Match") String ifMatch) {
         tenancy.onOrganization(request.principal(), org, scope -> {
             if (!member.equals(scope.principal().userId()) || scope.principal().token() != null) {
@@ -111,6 +123,6 @@ public class MemberResource {
                     Map.of("email", before.email()));
             return null;
         });
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 }

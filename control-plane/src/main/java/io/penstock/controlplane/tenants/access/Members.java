@@ -1,5 +1,7 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Role;
 import io.penstock.controlplane.platform.tenancy.Scope;
@@ -7,6 +9,7 @@ import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
 import io.penstock.support.web.Etags;
+import jakarta.annotation.Nullable;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Instant;
@@ -34,12 +37,20 @@ public class Members {
     }
 
     /** A person as a member is shown. */
+    @Schema
     public record Member(
-            String id,
-            String organizationId,
-            String email,
+            @Doc(value = "The person.", id = "usrp") String id,
+            @Doc(id = "org") String organizationId,
+            @Doc(format = "email") String email,
             String name,
+
+            @Nullable
+            @Doc(
+                    value =
+                            "Strongest role in the whole organisation; null when the person has roles in projects only.",
+                    schema = "Role")
             String role,
+
             Instant joinedAt,
             Instant lastLoginAt,
             String etag)

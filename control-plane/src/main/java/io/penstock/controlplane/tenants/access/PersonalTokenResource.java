@@ -1,16 +1,19 @@
 package io.penstock.controlplane.tenants.access;
 
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Self;
 import io.penstock.controlplane.tenants.org.Organizations;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
@@ -21,15 +24,16 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** A person's own tokens. Each works in one organisation, with what the person may do there at the time of the call. */
 @Path("/v1/me/tokens")
+@Tag("tokens")
 @Produces("application/json")
 @RunOnVirtualThread
 public class PersonalTokenResource {
@@ -40,7 +44,6 @@ public class PersonalTokenResource {
     private final TokenViews views;
     private final Organizations organizations;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
 
     PersonalTokenResource(
@@ -51,7 +54,6 @@ public class PersonalTokenResource {
             TokenViews views,
             Organizations organizations,
             Paging paging,
-            Bodies bodies,
             Idempotency idempotency) {
         this.request = request;
         this.tenancy = tenancy;
@@ -60,12 +62,12 @@ public class PersonalTokenResource {
         this.views = views;
         this.organizations = organizations;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
     }
 
     @GET
     @Self(sso = true)
+    @Endpoint(id = "listPersonalTokens", summary = "List own personal tokens")
     public Paging.Page<TokenViews.ApiToken> list(@Context UriInfo uri) {
         Window window = paging.window(uri);
         var who = request.principal();
@@ -83,11 +85,13 @@ public class PersonalTokenResource {
     @POST
     @Self(sso = true)
     @Consumes("application/json")
-    public Response create(byte[] body) {
-        TokenForms.PersonalTokenCreate form = bodies.read(body, TokenForms.PersonalTokenCreate.class);
+    @Endpoint(id = "createPersonalToken", summary = "Make a personal token", parameters = "IdemKeyRequired")
+    @Returns(status = 201, headers = "Location")
+    public RestResponse<TokenViews.ApiTokenResult> create(Body<TokenForms.PersonalTokenCreate> body) {
+        TokenForms.PersonalTokenCreate form = body.read();
         ApiTokens.Wish wish = form.wish();
         return idempotency.onceRequired(
-                body,
+                body.bytes(),
                 () -> tenancy.onOrganization(request.principal(), form.organizationId(), scope -> {
                     String owner = scope.principal().userId();
                     ApiTokens.Made made = tokens.create(scope, TokenFormat.Kind.PERSONAL, owner, null, wish);
@@ -99,33 +103,38 @@ public class PersonalTokenResource {
     @GET
     @Self(sso = true)
     @Path("/{token}")
-    public Response get(@PathParam("token") String id) {
-        return Etags.answer(tenancy.onResource(request.principal(), id, scope -> views.view(scope, own(scope, id))));
+    @Endpoint(id = "getPersonalToken", summary = "Read an own token's metadata")
+    public RestResponse<TokenViews.ApiToken> get(@PathParam("token") String id) {
+        return Etags.ok(tenancy.onResource(request.principal(), id, scope -> views.view(scope, own(scope, id))));
     }
 
     @DELETE
     @Self(sso = true)
     @Path("/{token}")
-    public Response revoke(@PathParam("token") String id, @HeaderParam("If-Match") String ifMatch) {
+    @Endpoint(id = "revokePersonalToken", summary = "Revoke an own token")
+    public RestResponse<Void> revoke(@PathParam("token") String id, @HeaderParam("If-Match") String ifMatch) {
         tenancy.onResource(request.principal(), id, scope -> {
             ApiTokenEntity row = own(scope, id);
             Etags.check(ifMatch, Etags.ofVersion(row.version));
             tokens.revoke(scope, row);
             return null;
         });
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     @POST
     @Self(sso = true)
     @Path("/{token}/actions/rotate")
     @Consumes("application/json")
-    public Response rotate(@PathParam("token") String id, byte[] body) {
-        TokenForms.ApiTokenRotate form = bodies.read(body, TokenForms.ApiTokenRotate.class);
+    @Endpoint(id = "rotatePersonalToken", summary = "Give an own token a new secret", parameters = "IdemKeyRequired")
+    @Returns(status = 201, headers = "Location")
+    public RestResponse<TokenViews.ApiTokenResult> rotate(
+            @PathParam("token") String id, Body<TokenForms.ApiTokenRotate> body) {
+        TokenForms.ApiTokenRotate form = body.read();
         Duration overlap = TokenLimits.overlap(form.overlap());
         Duration life = form.expiresIn() == null ? null : TokenLimits.life(form.expiresIn());
         return idempotency.onceRequired(
-                body,
+                body.bytes(),
                 () -> tenancy.onResource(request.principal(), id, scope -> {
                     ApiTokens.Made made = tokens.rotate(scope, own(scope, id), overlap, life);
                     return idempotency.settle(

@@ -1,5 +1,7 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -19,7 +21,13 @@ public class PrincipalNames {
     }
 
     /** A person or service account as lists show it. */
-    public record PrincipalRef(String kind, String id, String name) {}
+    @Schema
+    public record PrincipalRef(
+            @Doc(values = {"user", "service_account"}) String kind,
+            @Doc("`usrp_…` or `sa_…`") String id,
+
+            @Doc("E-mail of a person, name of a service account.")
+            String name) {}
 
     /** By id. Who has left is missing. */
     Map<String, PrincipalRef> find(Scope scope, Collection<String> ids) {

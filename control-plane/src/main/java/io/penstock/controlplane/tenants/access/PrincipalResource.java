@@ -1,6 +1,9 @@
 package io.penstock.controlplane.tenants.access;
 
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Rights;
@@ -13,7 +16,9 @@ import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Self;
 import io.penstock.controlplane.tenants.access.PrincipalNames.PrincipalRef;
 import io.penstock.controlplane.tenants.org.Organizations;
+import io.penstock.support.problem.ProblemException;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -28,6 +33,7 @@ import java.util.TreeMap;
 
 /** Who calls, what roles there are, and what somebody may do. */
 @Path("/v1")
+@Tag("access")
 @Produces("application/json")
 @RunOnVirtualThread
 public class PrincipalResource {
@@ -51,44 +57,69 @@ public class PrincipalResource {
     }
 
     /** The token of the call. */
+    @Schema
     public record PrincipalToken(
-            String id, String name, List<String> scopes, List<String> projectIds, Instant expiresAt) {}
+            @Doc(id = "tok") String id,
+            String name,
+            @Doc(schema = "TokenScope") List<String> scopes,
+            @Doc(id = "proj") List<String> projectIds,
+            Instant expiresAt) {}
 
     /** What the caller may do in one organisation. */
+    @Schema
     public record PrincipalOrganization(
-            String id,
+            @Doc(id = "org") String id,
             String name,
+
+            @Nullable @Doc(value = "Strongest role in the whole organisation.", schema = "Role")
             String role,
+
+            @Doc(value = "Rights in the whole organisation, cut down to the token.", schema = "Permission")
             List<String> permissions,
+
+            @Doc(value = "By project: rights beyond those of the organisation.", schema = "Permission")
             Map<String, List<String>> projectPermissions) {}
 
     /** The caller. Its schema is called `Principal`. */
+    @Schema(name = "Principal")
     public record PrincipalView(
-            String kind,
+            @Doc(values = {"user", "service_account"}) String kind,
             String id,
             String name,
-            String email,
+            @Nullable String email,
+
+            @Nullable @Doc("The token of this call; null with a session.")
             PrincipalToken token,
+
             List<PrincipalOrganization> organizations) {}
 
     /** A role and its permissions. */
-    public record RoleDefinition(String name, List<String> permissions) {}
+    @Schema
+    public record RoleDefinition(
+            @Doc(schema = "Role") String name,
+            @Doc(schema = "Permission") List<String> permissions) {}
 
     /** All roles. */
+    @Schema
     public record RoleList(List<RoleDefinition> data) {}
 
     /** A decision and why. */
+    @Schema
     public record PermissionCheck(
             boolean allowed,
-            String permission,
+            @Doc(schema = "Permission") String permission,
+
+            @Doc("Id that was asked about; the organisation by default.")
             String resource,
+
             PrincipalRef principal,
-            String reason,
-            List<String> trace) {}
+            @Doc("Which role or limit decided.") String reason,
+            @Doc("What was looked at, in order.") List<String> trace) {}
 
     @GET
     @Self(tokens = true, sso = true)
     @Path("/principal")
+    @Endpoint(id = "getPrincipal", summary = "Who this call comes from, and what it may do")
     public PrincipalView principal() {
         Principal who = request.principal();
         TokenGrant token = who.token();
@@ -131,6 +162,7 @@ public class PrincipalResource {
     @GET
     @Self(tokens = true, sso = true)
     @Path("/roles")
+    @Endpoint(id = "listRoles", summary = "The roles and their permissions")
     public RoleList roles() {
         return new RoleList(Arrays.stream(Role.values())
                 .map(role -> new RoleDefinition(role.code(), codes(role.permissions())))
@@ -140,11 +172,54 @@ public class PrincipalResource {
     @GET
     @Requires(value = Permission.ORGANIZATION_READ, somewhere = true)
     @Path("/orgs/{org}/permissions/check")
+    @Endpoint(id = "checkPermission", summary = "Whether a principal may do something, and why")
     public PermissionCheck check(
             @PathParam("org") String org,
-            @QueryParam("permission") String permission,
-            @QueryParam("resource") String resource,
-            @QueryParam("principal") String principal) {
+            @QueryParam("permission")
+                    @Doc(
+                            value = "The permission.",
+                            values = {
+                                "organization:read",
+                                "organization:write",
+                                "members:read",
+                                "members:write",
+                                "service_accounts:read",
+                                "service_accounts:write",
+                                "audit:read",
+                                "projects:read",
+                                "projects:write",
+                                "accounts:read",
+                                "accounts:write",
+                                "sharing:read",
+                                "sharing:write",
+                                "signing_keys:read",
+                                "signing_keys:write",
+                                "credentials:read",
+                                "credentials:write",
+                                "streams:read",
+                                "streams:write",
+                                "consumers:read",
+                                "consumers:write",
+                                "kv:read",
+                                "kv:write",
+                                "objects:read",
+                                "objects:write",
+                                "messages:read",
+                                "messages:write",
+                                "billing:read",
+                                "billing:write"
+                            },
+                            required = true)
+                    String permission,
+            @QueryParam("resource")
+                    @Doc(
+                            value =
+                                    "Id of a project, account or other object of the organisation. Default: the organisation.",
+                            maxLength = 64)
+                    String resource,
+            @QueryParam("principal")
+                    @Doc(value = "`usrp_…` or `sa_…`; needs members:read. Default: the caller.", maxLength = 64)
+                    String principal) {
         Permission wanted = Permission.of(permission == null ? "" : permission)
                 .orElseThrow(() -> ProblemException.invalidQuery(
                         "permission", "must be a permission such as streams:write; see GET /v1/roles"));

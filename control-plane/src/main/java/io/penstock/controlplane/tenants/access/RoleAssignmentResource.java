@@ -1,15 +1,17 @@
 package io.penstock.controlplane.tenants.access;
 
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Role;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
@@ -17,7 +19,11 @@ import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.access.PrincipalNames.PrincipalRef;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Size;
 import jakarta.ws.rs.Consumes;
@@ -30,16 +36,17 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Who has which role where. */
 @Path("/v1")
+@Tag("access")
 @Produces("application/json")
 @RunOnVirtualThread
 public class RoleAssignmentResource {
@@ -51,7 +58,6 @@ public class RoleAssignmentResource {
     private final ProjectRepository projects;
     private final PrincipalNames names;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
 
     RoleAssignmentResource(
@@ -63,7 +69,6 @@ public class RoleAssignmentResource {
             ProjectRepository projects,
             PrincipalNames names,
             Paging paging,
-            Bodies bodies,
             Idempotency idempotency) {
         this.request = request;
         this.tenancy = tenancy;
@@ -73,42 +78,53 @@ public class RoleAssignmentResource {
         this.projects = projects;
         this.names = names;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
     }
 
     /** An assignment as it is shown. */
+    @Schema
     public record RoleAssignment(
-            String id,
-            String organizationId,
+            @Doc(id = "ra") String id,
+            @Doc(id = "org") String organizationId,
+
+            @Nullable @Doc(value = "Null: the whole organisation.", id = "proj")
             String projectId,
+
             PrincipalRef principal,
-            String role,
+            @Doc(schema = "Role") String role,
             Instant createdAt,
-            String createdBy,
+            @Doc("Id of who gave it.") String createdBy,
             String etag)
             implements Shown {}
 
     /** A new assignment. */
+    @Schema(input = true)
     public record RoleAssignmentCreate(
+            @Nullable
+            @Doc("A member (`usrp_…`) or a service account (`sa_…`) of the organisation; or give `email`.")
             @Size(max = 64, message = "at most 64 characters")
             String principalId,
 
+            @Nullable
+            @Doc("E-mail of a member, instead of `principal_id`.")
             @Size(max = 254, message = "at most 254 characters")
             String email,
 
-            @NotNull(message = "a role is needed") String role,
+            @Doc(schema = "Role") @NotNull(message = "a role is needed")
+            String role,
 
-            @Size(max = 64, message = "at most 64 characters")
+            @Nullable @Doc("Null: the whole organisation.") @Size(max = 64, message = "at most 64 characters")
             String projectId) {}
 
     @GET
     @Requires(value = Permission.MEMBERS_READ, somewhere = true)
     @Path("/orgs/{org}/role-assignments")
+    @Endpoint(id = "listRoleAssignments", summary = "List role assignments")
     public Paging.Page<RoleAssignment> list(
             @PathParam("org") String org,
-            @QueryParam("filter[principal]") String principal,
-            @QueryParam("filter[project]") String project,
+            @QueryParam("filter[principal]") @Doc(value = "Only of this member or service account.", maxLength = 64)
+                    String principal,
+            @QueryParam("filter[project]") @Doc(value = "Only of this project.", maxLength = 64) String project,
             @Context UriInfo uri) {
         Window window = paging.window(uri);
         return tenancy.onOrganization(request.principal(), org, scope -> {
@@ -127,11 +143,13 @@ public class RoleAssignmentResource {
     @Requires(value = Permission.MEMBERS_WRITE, somewhere = true)
     @Path("/orgs/{org}/role-assignments")
     @Consumes("application/json")
-    public Response create(@PathParam("org") String org, byte[] body) {
-        RoleAssignmentCreate form = bodies.read(body, RoleAssignmentCreate.class);
+    @Endpoint(id = "createRoleAssignment", summary = "Give a role", parameters = "IdemKey")
+    @Returns(status = 201)
+    public RestResponse<RoleAssignment> create(@PathParam("org") String org, Body<RoleAssignmentCreate> body) {
+        RoleAssignmentCreate form = body.read();
         Role role = role(form.role());
         return idempotency.once(
-                body,
+                body.bytes(),
                 () -> tenancy.onOrganization(request.principal(), org, scope -> {
                     String project = project(scope, form.projectId());
                     PrincipalRef principal = principal(scope, form);
@@ -147,25 +165,27 @@ public class RoleAssignmentResource {
     @GET
     @Requires(Permission.MEMBERS_READ)
     @Path("/role-assignments/{assignment}")
-    public Response get(@PathParam("assignment") String id) {
+    @Endpoint(id = "getRoleAssignment", summary = "Read a role assignment")
+    public RestResponse<RoleAssignment> get(@PathParam("assignment") String id) {
         RoleAssignment found = tenancy.onResource(
                 request.principal(),
                 id,
                 scope -> views(scope, List.of(rows.get(scope, id))).getFirst());
-        return Etags.answer(found);
+        return Etags.ok(found);
     }
 
     @DELETE
     @Requires(Permission.MEMBERS_WRITE)
     @Path("/role-assignments/{assignment}")
-    public Response delete(@PathParam("assignment") String id, @HeaderParam("If-Match") String ifMatch) {
+    @Endpoint(id = "deleteRoleAssignment", summary = "Take a role away")
+    public RestResponse<Void> delete(@PathParam("assignment") String id, @HeaderParam("If-Match") String ifMatch) {
         tenancy.onResource(request.principal(), id, scope -> {
             RoleAssignmentEntity row = rows.get(scope, id);
             Etags.check(ifMatch, row.etag());
             roles.take(scope, row);
             return null;
         });
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     static Role role(String code) {

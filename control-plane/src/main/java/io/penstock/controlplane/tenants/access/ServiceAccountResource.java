@@ -1,15 +1,17 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.platform.web.Names;
@@ -18,7 +20,11 @@ import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Size;
@@ -32,7 +38,6 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Clock;
 import java.time.Instant;
@@ -40,9 +45,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Service accounts. A new one may do nothing until it gets a role. */
 @Path("/v1")
+@Tag("tokens")
 @Produces("application/json")
 @RunOnVirtualThread
 public class ServiceAccountResource {
@@ -55,7 +62,6 @@ public class ServiceAccountResource {
     private final RoleAssignments roles;
     private final Locator locator;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
     private final Audit audit;
     private final Ids ids;
@@ -71,7 +77,6 @@ public class ServiceAccountResource {
             RoleAssignments roles,
             Locator locator,
             Paging paging,
-            Bodies bodies,
             Idempotency idempotency,
             Audit audit,
             Ids ids,
@@ -85,7 +90,6 @@ public class ServiceAccountResource {
         this.roles = roles;
         this.locator = locator;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
         this.audit = audit;
         this.ids = ids;
@@ -93,14 +97,18 @@ public class ServiceAccountResource {
     }
 
     /** A service account as it is shown. */
+    @Schema
     public record ServiceAccount(
-            String id,
-            String organizationId,
+            @Doc(id = "sa") String id,
+            @Doc(id = "org") String organizationId,
+
+            @Nullable @Doc(value = "Set: roles can be given in this project only.", id = "proj")
             String projectId,
-            String name,
+
+            @Doc(schema = "Slug") String name,
             String description,
-            boolean disabled,
-            long tokenCount,
+            @Doc("All its tokens are refused.") boolean disabled,
+            @Doc("Tokens that are not revoked.") long tokenCount,
             Instant createdAt,
             String createdBy,
             Instant updatedAt,
@@ -108,22 +116,26 @@ public class ServiceAccountResource {
             implements Shown {}
 
     /** A new service account. */
+    @Schema(input = true)
     public record ServiceAccountCreate(
-            @NotNull(message = "a name is needed") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
-            String name,
-
-            @Size(max = 500, message = "at most 500 characters")
-            String description,
-
-            @Size(max = 64, message = "at most 64 characters")
-            String projectId) {}
-
-    /** What may be changed. */
-    public record ServiceAccountPatch(
+            @Doc(schema = "Slug")
+            @NotNull(message = "a name is needed")
             @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
             String name,
 
-            @Size(max = 500, message = "at most 500 characters")
+            @Nullable @Size(max = 500, message = "at most 500 characters")
+            String description,
+
+            @Nullable @Doc("Confine it to this project.") @Size(max = 64, message = "at most 64 characters")
+            String projectId) {}
+
+    /** What may be changed. */
+    @Schema(input = true)
+    public record ServiceAccountPatch(
+            @Doc(schema = "Slug") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
+            String name,
+
+            @Nullable @Size(max = 500, message = "at most 500 characters")
             String description,
 
             Boolean disabled) {}
@@ -131,6 +143,7 @@ public class ServiceAccountResource {
     @GET
     @Requires(value = Permission.SERVICE_ACCOUNTS_READ, somewhere = true)
     @Path("/orgs/{org}/service-accounts")
+    @Endpoint(id = "listServiceAccounts", summary = "List service accounts")
     public Paging.Page<ServiceAccount> list(@PathParam("org") String org, @Context UriInfo uri) {
         Window window = paging.window(uri);
         return tenancy.onOrganization(request.principal(), org, scope -> {
@@ -146,10 +159,16 @@ public class ServiceAccountResource {
     @Requires(value = Permission.SERVICE_ACCOUNTS_WRITE, somewhere = true)
     @Path("/orgs/{org}/service-accounts")
     @Consumes("application/json")
-    public Response create(@PathParam("org") String org, byte[] body) {
-        ServiceAccountCreate form = bodies.read(body, ServiceAccountCreate.class);
+    @Endpoint(
+            id = "createServiceAccount",
+            summary = "Create a service account",
+            description = "It has no rights until it gets a role.",
+            parameters = "IdemKey")
+    @Returns(status = 201)
+    public RestResponse<ServiceAccount> create(@PathParam("org") String org, Body<ServiceAccountCreate> body) {
+        ServiceAccountCreate form = body.read();
         return idempotency.once(
-                body,
+                body.bytes(),
                 () -> tenancy.onOrganization(request.principal(), org, scope -> {
                     ServiceAccount made = view(create(scope, form));
                     return idempotency.settle(Idempotency.Answer.created("/v1/service-accounts/", made));
@@ -185,18 +204,22 @@ public class ServiceAccountResource {
     @GET
     @Requires(Permission.SERVICE_ACCOUNTS_READ)
     @Path("/service-accounts/{service_account}")
-    public Response get(@PathParam("service_account") String id) {
-        return Etags.answer(tenancy.onResource(request.principal(), id, scope -> view(rows.get(scope, id))));
+    @Endpoint(id = "getServiceAccount", summary = "Read a service account")
+    public RestResponse<ServiceAccount> get(@PathParam("service_account") String id) {
+        return Etags.ok(tenancy.onResource(request.principal(), id, scope -> view(rows.get(scope, id))));
     }
 
     @PATCH
     @Requires(Permission.SERVICE_ACCOUNTS_WRITE)
     @Path("/service-accounts/{service_account}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(
-            @PathParam("service_account") String id, @HeaderParam("If-Match") String ifMatch, byte[] body) {
-        ServiceAccountPatch patch = bodies.read(body, ServiceAccountPatch.class);
-        return Etags.answer(tenancy.onResource(request.principal(), id, scope -> {
+    @Endpoint(id = "updateServiceAccount", summary = "Change a service account")
+    public RestResponse<ServiceAccount> update(
+            @PathParam("service_account") String id,
+            @HeaderParam("If-Match") String ifMatch,
+            Body<ServiceAccountPatch> body) {
+        ServiceAccountPatch patch = body.read();
+        return Etags.ok(tenancy.onResource(request.principal(), id, scope -> {
             ServiceAccountEntity row = rows.get(scope, id);
             Etags.check(ifMatch, Etags.ofVersion(row.version));
             List<Object> before = List.of(row.name, row.description, row.disabled);
@@ -220,7 +243,8 @@ public class ServiceAccountResource {
     @DELETE
     @Requires(Permission.SERVICE_ACCOUNTS_WRITE)
     @Path("/service-accounts/{service_account}")
-    public Response delete(@PathParam("service_account") String id, @HeaderParam("If-Match") String ifMatch) {
+    @Endpoint(id = "deleteServiceAccount", summary = "Delete a service account and revoke its tokens")
+    public RestResponse<Void> delete(@PathParam("service_account") String id, @HeaderParam("If-Match") String ifMatch) {
         tenancy.onResource(request.principal(), id, scope -> {
             ServiceAccountEntity row = rows.get(scope, id);
             Etags.check(ifMatch, Etags.ofVersion(row.version));
@@ -236,7 +260,7 @@ public class ServiceAccountResource {
             audit.success(scope, "service_account.deleted", resource(row), Map.of("name", row.name));
             return null;
         });
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     private ServiceAccount view(ServiceAccountEntity row) {

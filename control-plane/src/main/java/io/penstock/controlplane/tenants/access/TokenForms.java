@@ -1,6 +1,9 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.web.Names;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
 import jakarta.validation.constraints.Size;
@@ -11,15 +14,33 @@ public final class TokenForms {
     private TokenForms() {}
 
     /** A new token of a service account. */
+    @Schema(input = true)
     public record ApiTokenCreate(
-            @NotNull(message = "a name is needed") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
+            @Doc(schema = "Slug")
+            @NotNull(message = "a name is needed")
+            @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
             String name,
 
-            @NotNull(message = "at least one scope") @Size(max = 50, message = "at most 50")
+            @Doc(minItems = 1, uniqueItems = true, schema = "TokenScope")
+            @NotNull(message = "at least one scope")
+            @Size(max = 50, message = "at most 50")
             List<String> scopes,
 
-            @Size(max = 50, message = "at most 50") List<String> projectIds,
-            @Size(max = 50, message = "at most 50") List<String> cidrs,
+            @Nullable
+            @Doc(value = "Only what lies in these projects. Empty or left out: no limit.", maxLength = 64)
+            @Size(max = 50, message = "at most 50")
+            List<String> projectIds,
+
+            @Nullable
+            @Doc(value = "IPv4 and IPv6. Empty or left out: any address.", maxLength = 50, examples = "203.0.113.0/24")
+            @Size(max = 50, message = "at most 50")
+            List<String> cidrs,
+
+            @Nullable
+            @Doc(
+                    value =
+                            "Default 2160h (90 d), 1m to 8784h. A duration such as \"90s\", \"15m\", \"72h\", \"1h30m\".",
+                    format = "duration-go")
             String expiresIn) {
         ApiTokens.Wish wish() {
             return new ApiTokens.Wish(
@@ -32,18 +53,38 @@ public final class TokenForms {
     }
 
     /** A new token of a person. */
+    @Schema(input = true)
     public record PersonalTokenCreate(
-            @NotNull(message = "an organisation is needed") @Size(max = 64, message = "at most 64 characters")
+            @Doc("The organisation that it works in.")
+            @NotNull(message = "an organisation is needed")
+            @Size(max = 64, message = "at most 64 characters")
             String organizationId,
 
-            @NotNull(message = "a name is needed") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
+            @Doc(schema = "Slug")
+            @NotNull(message = "a name is needed")
+            @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
             String name,
 
-            @NotNull(message = "at least one scope") @Size(max = 50, message = "at most 50")
+            @Doc(minItems = 1, uniqueItems = true, schema = "TokenScope")
+            @NotNull(message = "at least one scope")
+            @Size(max = 50, message = "at most 50")
             List<String> scopes,
 
-            @Size(max = 50, message = "at most 50") List<String> projectIds,
-            @Size(max = 50, message = "at most 50") List<String> cidrs,
+            @Nullable
+            @Doc(value = "Only what lies in these projects. Empty or left out: no limit.", maxLength = 64)
+            @Size(max = 50, message = "at most 50")
+            List<String> projectIds,
+
+            @Nullable
+            @Doc(value = "IPv4 and IPv6. Empty or left out: any address.", maxLength = 50, examples = "203.0.113.0/24")
+            @Size(max = 50, message = "at most 50")
+            List<String> cidrs,
+
+            @Nullable
+            @Doc(
+                    value =
+                            "Default 2160h (90 d), 1m to 8784h. A duration such as \"90s\", \"15m\", \"72h\", \"1h30m\".",
+                    format = "duration-go")
             String expiresIn) {
         ApiTokens.Wish wish() {
             return new ApiTokenCreate(name, scopes, projectIds, cidrs, expiresIn).wish();
@@ -51,15 +92,38 @@ public final class TokenForms {
     }
 
     /** What may be changed. */
+    @Schema(input = true)
     public record ApiTokenPatch(
-            @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
+            @Doc(schema = "Slug") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
             String name,
 
-            @Size(max = 50, message = "at most 50") List<String> scopes,
-            @Size(max = 50, message = "at most 50") List<String> projectIds,
-            @Size(max = 50, message = "at most 50") List<String> cidrs,
+            @Doc(minItems = 1, uniqueItems = true, schema = "TokenScope") @Size(max = 50, message = "at most 50")
+            List<String> scopes,
+
+            @Doc(value = "Only what lies in these projects. Empty or left out: no limit.", maxLength = 64)
+            @Size(max = 50, message = "at most 50")
+            List<String> projectIds,
+
+            @Doc(value = "IPv4 and IPv6. Empty or left out: any address.", maxLength = 50, examples = "203.0.113.0/24")
+            @Size(max = 50, message = "at most 50")
+            List<String> cidrs,
+
             Boolean disabled) {}
 
     /** A new secret. */
-    public record ApiTokenRotate(String overlap, String expiresIn) {}
+    @Schema(input = true)
+    public record ApiTokenRotate(
+            @Nullable
+            @Doc(
+                    value = "How long the old secret works beside the new one. Default 0s, at most 72h. A duration "
+                            + "such as \"90s\", \"15m\", \"72h\", \"1h30m\".",
+                    format = "duration-go")
+            String overlap,
+
+            @Nullable
+            @Doc(
+                    value = "New end of the token, from now. Default: as long as it was made for. A duration such as "
+                            + "\"90s\", \"15m\", \"72h\", \"1h30m\".",
+                    format = "duration-go")
+            String expiresIn) {}
 }

@@ -1,18 +1,21 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
@@ -24,14 +27,15 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Tokens of service accounts; of personal tokens the metadata, and their revocation. */
 @Path("/v1")
+@Tag("tokens")
 @Produces("application/json")
 @RunOnVirtualThread
 public class TokenResource {
@@ -42,7 +46,6 @@ public class TokenResource {
     private final ApiTokens tokens;
     private final TokenViews views;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
     private final Audit audit;
     private final Clock clock;
@@ -55,7 +58,6 @@ public class TokenResource {
             ApiTokens tokens,
             TokenViews views,
             Paging paging,
-            Bodies bodies,
             Idempotency idempotency,
             Audit audit,
             Clock clock) {
@@ -66,7 +68,6 @@ public class TokenResource {
         this.tokens = tokens;
         this.views = views;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
         this.audit = audit;
         this.clock = clock;
@@ -75,6 +76,7 @@ public class TokenResource {
     @GET
     @Requires(Permission.SERVICE_ACCOUNTS_READ)
     @Path("/orgs/{org}/tokens")
+    @Endpoint(id = "listTokens", summary = "List all tokens of an organisation, personal ones too")
     public Paging.Page<TokenViews.ApiToken> all(@PathParam("org") String org, @Context UriInfo uri) {
         Window window = paging.window(uri);
         return tenancy.onOrganization(
@@ -86,6 +88,7 @@ public class TokenResource {
     @GET
     @Requires(Permission.SERVICE_ACCOUNTS_READ)
     @Path("/service-accounts/{service_account}/tokens")
+    @Endpoint(id = "listServiceAccountTokens", summary = "List tokens of a service account")
     public Paging.Page<TokenViews.ApiToken> ofServiceAccount(
             @PathParam("service_account") String id, @Context UriInfo uri) {
         Window window = paging.window(uri);
@@ -104,10 +107,18 @@ public class TokenResource {
     @Requires(Permission.SERVICE_ACCOUNTS_WRITE)
     @Path("/service-accounts/{service_account}/tokens")
     @Consumes("application/json")
-    public Response create(@PathParam("service_account") String id, byte[] body) {
-        ApiTokens.Wish wish = bodies.read(body, TokenForms.ApiTokenCreate.class).wish();
+    @Endpoint(
+            id = "createServiceAccountToken",
+            summary = "Make a token",
+            description = "The secret is in this answer only. At most 10 live tokens each. A caller cannot make a "
+                    + "token that may more than the caller.",
+            parameters = "IdemKeyRequired")
+    @Returns(status = 201, headers = "Location")
+    public RestResponse<TokenViews.ApiTokenResult> create(
+            @PathParam("service_account") String id, Body<TokenForms.ApiTokenCreate> body) {
+        ApiTokens.Wish wish = body.read().wish();
         return idempotency.onceRequired(
-                body,
+                body.bytes(),
                 () -> tenancy.onResource(request.principal(), id, scope -> {
                     ServiceAccountEntity owner = serviceAccounts.get(scope, id);
                     ApiTokens.Made made =
@@ -120,18 +131,22 @@ public class TokenResource {
     @GET
     @Requires(Permission.SERVICE_ACCOUNTS_READ)
     @Path("/tokens/{token}")
-    public Response get(@PathParam("token") String id) {
-        return Etags.answer(
-                tenancy.onResource(request.principal(), id, scope -> views.view(scope, rows.get(scope, id))));
+    @Endpoint(id = "getToken", summary = "Read a token's metadata")
+    public RestResponse<TokenViews.ApiToken> get(@PathParam("token") String id) {
+        return Etags.ok(tenancy.onResource(request.principal(), id, scope -> views.view(scope, rows.get(scope, id))));
     }
 
     @PATCH
     @Requires(Permission.SERVICE_ACCOUNTS_WRITE)
     @Path("/tokens/{token}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(@PathParam("token") String id, @HeaderParam("If-Match") String ifMatch, byte[] body) {
-        TokenForms.ApiTokenPatch patch = bodies.read(body, TokenForms.ApiTokenPatch.class);
-        return Etags.answer(tenancy.onResource(request.principal(), id, scope -> {
+    @Endpoint(id = "updateToken", summary = "Change, disable or enable a token")
+    public RestResponse<TokenViews.ApiToken> update(
+            @PathParam("token") String id,
+            @HeaderParam("If-Match") String ifMatch,
+            Body<TokenForms.ApiTokenPatch> body) {
+        TokenForms.ApiTokenPatch patch = body.read();
+        return Etags.ok(tenancy.onResource(request.principal(), id, scope -> {
             ApiTokenEntity row = ofServiceAccount(rows.get(scope, id));
             Etags.check(ifMatch, Etags.ofVersion(row.version));
             tokens.requireNotRevoked(row);
@@ -172,26 +187,33 @@ public class TokenResource {
     @DELETE
     @Requires(Permission.SERVICE_ACCOUNTS_WRITE)
     @Path("/tokens/{token}")
-    public Response revoke(@PathParam("token") String id, @HeaderParam("If-Match") String ifMatch) {
+    @Endpoint(
+            id = "revokeToken",
+            summary = "Revoke a token",
+            description = "From the next call on it is refused. Repeating it is harmless.")
+    public RestResponse<Void> revoke(@PathParam("token") String id, @HeaderParam("If-Match") String ifMatch) {
         tenancy.onResource(request.principal(), id, scope -> {
             ApiTokenEntity row = rows.get(scope, id);
             Etags.check(ifMatch, Etags.ofVersion(row.version));
             tokens.revoke(scope, row);
             return null;
         });
-        return Response.noContent().build();
+        return RestResponse.noContent();
     }
 
     @POST
     @Requires(Permission.SERVICE_ACCOUNTS_WRITE)
     @Path("/tokens/{token}/actions/rotate")
     @Consumes("application/json")
-    public Response rotate(@PathParam("token") String id, byte[] body) {
-        TokenForms.ApiTokenRotate form = bodies.read(body, TokenForms.ApiTokenRotate.class);
+    @Endpoint(id = "rotateToken", summary = "Give a token a new secret", parameters = "IdemKeyRequired")
+    @Returns(status = 201, headers = "Location")
+    public RestResponse<TokenViews.ApiTokenResult> rotate(
+            @PathParam("token") String id, Body<TokenForms.ApiTokenRotate> body) {
+        TokenForms.ApiTokenRotate form = body.read();
         Duration overlap = TokenLimits.overlap(form.overlap());
         Duration life = form.expiresIn() == null ? null : TokenLimits.life(form.expiresIn());
         return idempotency.onceRequired(
-                body,
+                body.bytes(),
                 () -> tenancy.onResource(request.principal(), id, scope -> {
                     ApiTokens.Made made = tokens.rotate(scope, ofServiceAccount(rows.get(scope, id)), overlap, life);
                     return idempotency.settle(

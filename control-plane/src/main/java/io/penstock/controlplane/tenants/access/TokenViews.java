@@ -1,10 +1,13 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.support.web.Etags;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.access.PrincipalNames.PrincipalRef;
+import io.penstock.support.web.Etags;
+import jakarta.annotation.Nullable;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Instant;
@@ -27,21 +30,40 @@ public class TokenViews {
     }
 
     /** A token's metadata. */
+    @Schema
     public record ApiToken(
-            String id,
-            String organizationId,
+            @Doc(id = "tok") String id,
+            @Doc(id = "org") String organizationId,
+
+            @Doc(
+                    value = "`service_account` (`pst_sat_…`) or `personal` (`pst_pat_…`).",
+                    values = {"service_account", "personal"})
             String kind,
+
             PrincipalRef owner,
-            String name,
+            @Doc(schema = "Slug") String name,
+
+            @Doc(value = "First characters of the secret, to recognise it by.", examples = "pst_sat_a7Qx")
             String prefix,
-            List<String> scopes,
+
+            @Doc(schema = "TokenScope") List<String> scopes,
+
+            @Doc(value = "Empty: no limit to projects.", id = "proj")
             List<String> projectIds,
+
+            @Doc(value = "Addresses it may come from. Empty: any.", examples = "203.0.113.0/24")
             List<String> cidrs,
+
+            @Doc(values = {"active", "disabled", "expired", "revoked"})
             String state,
+
             Instant expiresAt,
+
+            @Nullable @Doc("After a rotation: until when the secret before works too.")
             Instant previousValidUntil,
-            Instant lastUsedAt,
-            String lastUsedIp,
+
+            @Nullable @Doc("To the minute.") Instant lastUsedAt,
+            @Nullable String lastUsedIp,
             Instant createdAt,
             String createdBy,
             Instant updatedAt,
@@ -49,7 +71,15 @@ public class TokenViews {
             implements Shown {}
 
     /** The one answer that holds a token's secret. */
-    public record ApiTokenResult(ApiToken token, String secret, String code) {
+    @Schema
+    public record ApiTokenResult(
+            ApiToken token,
+
+            @Nullable @Doc(value = "The token itself; only in this answer.", examples = "pst_sat_a7Qx…")
+            String secret,
+
+            @Nullable @Doc(values = "secret_already_delivered")
+            String code) {
         @Override
         public String toString() {
             return "ApiTokenResult[" + token.id() + "]";
@@ -94,8 +124,8 @@ public class TokenViews {
     }
 
     /** Gives the secret to the caller, and to the store of repeats an answer without it. */
-    static Idempotency.Answer once(ApiToken token, String secret, String location) {
-        return new Idempotency.Answer(
+    static Idempotency.Answer<ApiTokenResult> once(ApiToken token, String secret, String location) {
+        return new Idempotency.Answer<>(
                 201,
                 new ApiTokenResult(token, secret, null),
                 new ApiTokenResult(token, null, DELIVERED),

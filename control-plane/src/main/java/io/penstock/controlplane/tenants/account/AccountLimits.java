@@ -1,21 +1,29 @@
 package io.penstock.controlplane.tenants.account;
 
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
+import jakarta.annotation.Nullable;
 import java.util.Map;
 
 /**
  * What an account may use; -1 is unlimited. Sizes in bytes. JetStream has one limit for all streams (`jetstream`) or one for each number
  * of replicas (`tiers`, keys R1, R3, R5); the other one is null.
  */
+@Schema(
+        description = "-1 is unlimited. JetStream has either one limit for all streams (`jetstream`) or one for"
+                + " each number of replicas (`tiers`).")
 public record AccountLimits(
         long connections,
         long leafNodes,
         long subscriptions,
-        long payloadBytes,
+        @Doc("Bytes.") long payloadBytes,
         long imports,
         long exports,
-        Boolean wildcardExports,
-        Boolean bearerTokensAllowed,
-        JetStream jetstream,
+        @Doc("Whether exports may have wildcards.") Boolean wildcardExports,
+        @Doc("Whether JWTs may be used without a key.") Boolean bearerTokensAllowed,
+        @Nullable JetStream jetstream,
+
+        @Nullable @Doc("Limits by replicas, keys R1, R3 and R5; then `jetstream` is null.")
         Map<String, JetStream> tiers) {
 
     public AccountLimits {
@@ -24,14 +32,15 @@ public record AccountLimits(
     }
 
     /** Streams and consumers. */
+    @Schema(name = "JetStreamLimits", description = "-1 is unlimited.")
     public record JetStream(
-            long memoryBytes,
-            long storageBytes,
+            @Doc("Bytes.") long memoryBytes,
+            @Doc("Bytes.") long storageBytes,
             long streams,
             long consumers,
             long maxAckPending,
-            long memoryMaxStreamBytes,
-            long storageMaxStreamBytes,
+            @Doc("Bytes.") long memoryMaxStreamBytes,
+            @Doc("Bytes.") long storageMaxStreamBytes,
             boolean maxBytesRequired) {
 
         static JetStream initial() {

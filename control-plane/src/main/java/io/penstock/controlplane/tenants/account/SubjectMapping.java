@@ -1,9 +1,12 @@
 package io.penstock.controlplane.tenants.account;
 
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.problem.ProblemException.InvalidParameter;
-import io.penstock.controlplane.platform.web.SubjectPatterns;
+import jakarta.annotation.Nullable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,11 +15,25 @@ import java.util.Map;
 import java.util.Set;
 
 /** Where messages on a subject of the account go instead. */
-public record SubjectMapping(String subject, List<Destination> destinations) {
+@Schema(input = true)
+public record SubjectMapping(
+        @Doc(maxLength = 255, required = true) String subject,
+
+        @Doc(value = "Weights of a cluster add up to at most 100.", minItems = 1, required = true)
+        List<Destination> destinations) {
     private static final int MOST = 1000;
 
     /** A destination; `weight` in percent, 100 when null; `cluster` null for everywhere. */
-    public record Destination(String subject, Long weight, String cluster) {}
+    @Schema(name = "MappingDestination", input = true)
+    public record Destination(
+            @Doc(value = "$1 and {{wildcard(1)}} refer to wildcards.", maxLength = 255, required = true)
+            String subject,
+
+            @Doc(value = "Percent.", minimum = 1, maximum = 100, byDefault = "100")
+            Long weight,
+
+            @Nullable @Doc(value = "Only in this cluster.", maxLength = 255)
+            String cluster) {}
 
     /** The mappings with defaults filled in. Fails with 422 when one is not possible. */
     public static List<SubjectMapping> checked(List<SubjectMapping> given) {

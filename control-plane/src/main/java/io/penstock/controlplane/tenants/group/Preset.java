@@ -1,10 +1,29 @@
 package io.penstock.controlplane.tenants.group;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
+import jakarta.annotation.Nullable;
 import java.util.List;
 
 /** One thing that a group's users may do, said without JetStream's subjects. Fields that the kind does not use are null. */
-public record Preset(Kind kind, List<String> subjects, String stream, String consumer, String bucket) {
+@Schema(input = true)
+public record Preset(
+        @Doc(
+                value = "`publish` includes requests and stream acknowledgements. `respond` subscribes and "
+                        + "answers each request once. Writing includes reading.",
+                required = true)
+        Kind kind,
+
+        @Nullable @Doc("For `publish`, `subscribe` and `respond`.")
+        List<String> subjects,
+
+        @Nullable @Doc("For `consume`.") String stream,
+
+        @Nullable @Doc("For `consume`. Without it, users may also create and delete consumers of the stream.")
+        String consumer,
+
+        @Nullable @Doc("For the KV and object kinds.") String bucket) {
     /** What the preset allows. */
     public enum Kind {
         @JsonProperty("publish")

@@ -1,21 +1,40 @@
 package io.penstock.controlplane.tenants.group;
 
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
+import jakarta.annotation.Nullable;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
 /** What users of a signing-key group may do. Null fields take the open default of {@link #everything}. */
+@Schema(
+        input = true,
+        description = "What users of the group may do. Subject lists left empty allow everything in the "
+                + "account; `$SYS` requests are refused but for the information of the client itself and "
+                + "the connections of its account.")
 public record ScopeTemplate(
         SubjectPermission publish,
         SubjectPermission subscribe,
-        ResponsePermission responses,
-        Long subscriptions,
-        Long payloadBytes,
-        Long dataBytes,
+        @Nullable ResponsePermission responses,
+        @Doc("-1 is unlimited.") Long subscriptions,
+        @Doc("-1 is the account's limit.") Long payloadBytes,
+        @Doc("-1 is unlimited.") Long dataBytes,
+
+        @Doc(
+                value = "Empty: all.",
+                values = {"STANDARD", "WEBSOCKET", "LEAFNODE", "MQTT", "IN_PROCESS"})
         List<String> connectionTypes,
-        List<String> sourceCidrs,
+
+        @Doc("Empty: from anywhere.") List<String> sourceCidrs,
         Boolean bearer,
+
+        @Doc(
+                value = "What users may do, without JetStream's subjects. With a preset, only its subjects and "
+                        + "those of the allow lists are allowed. A patch that leaves `presets` out keeps them; an "
+                        + "empty list removes them.",
+                maxItems = 32)
         List<Preset> presets) {
     /** What a client may ask the system account through its own account: about itself. */
     static final String OWN_INFO = "$SYS.REQ.USER.INFO";
@@ -23,6 +42,7 @@ public record ScopeTemplate(
     private static final ResponsePermission ONE_RESPONSE = new ResponsePermission(1, "2m");
 
     /** Subjects; an empty allow list allows everything that is not denied. */
+    @Schema(input = true)
     public record SubjectPermission(List<String> allow, List<String> deny) {
         SubjectPermission withDefaults() {
             return new SubjectPermission(
@@ -31,7 +51,16 @@ public record ScopeTemplate(
     }
 
     /** Replies to what was received, however few subjects may be published to. */
-    public record ResponsePermission(long max, String ttl) {}
+    @Schema(input = true)
+    public record ResponsePermission(
+            @Doc(value = "-1 is unlimited.", required = true)
+            long max,
+
+            @Doc(
+                    value = "A duration such as \"90s\", \"15m\", \"72h\", \"1h30m\".",
+                    format = "duration-go",
+                    required = true)
+            String ttl) {}
 
     /** Everything in the account. */
     public static ScopeTemplate everything() {

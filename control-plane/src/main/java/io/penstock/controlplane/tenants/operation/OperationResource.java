@@ -1,5 +1,7 @@
 package io.penstock.controlplane.tenants.operation;
 
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
@@ -17,6 +19,7 @@ import jakarta.ws.rs.core.UriInfo;
 
 /** Operations. */
 @Path("/v1")
+@Tag("operations")
 @Produces("application/json")
 @RunOnVirtualThread
 public class OperationResource {
@@ -45,6 +48,7 @@ public class OperationResource {
     @GET
     @Requires(Permission.ACCOUNTS_READ)
     @Path("/operations/{operation}")
+    @Endpoint(id = "getOperation", summary = "Get an operation")
     public Operations.View get(@PathParam("operation") String id) {
         return tenancy.onResource(request.principal(), id, scope -> operations.view(scope, repository.get(scope, id)));
     }
@@ -52,6 +56,7 @@ public class OperationResource {
     @GET
     @Requires(Permission.ACCOUNTS_READ)
     @Path("/accounts/{account}/operations")
+    @Endpoint(id = "listOperations", summary = "List operations of an account, newest first")
     public Paging.Page<Operations.View> list(@PathParam("account") String account, @Context UriInfo uri) {
         Window window = paging.window(uri);
         return tenancy.onResource(request.principal(), account, scope -> {

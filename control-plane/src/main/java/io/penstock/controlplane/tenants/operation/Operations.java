@@ -3,11 +3,14 @@ package io.penstock.controlplane.tenants.operation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
+import jakarta.annotation.Nullable;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Instant;
@@ -45,19 +48,32 @@ public class Operations {
     }
 
     /** A step; `error` says why it waits. */
-    public record Step(String name, String state, String error) {}
+    @Schema(name = "OperationStep")
+    public record Step(
+            String name,
+
+            @Doc(values = {"queued", "running", "waiting", "succeeded", "failed"})
+            String state,
+
+            @Nullable String error) {}
 
     /** An operation as it is shown. */
+    @Schema(name = "Operation")
     public record View(
-            String id,
-            String kind,
+            @Doc(id = "op") String id,
+            @Doc("Such as account.delete.") String kind,
+
+            @Doc(values = {"queued", "running", "waiting", "succeeded", "failed"})
             String state,
+
+            @Doc(value = "Path of what it works on.", format = "uri-reference")
             String target,
+
             List<Step> steps,
-            String createdBy,
+            @Doc("A user, or `system`.") String createdBy,
             Instant createdAt,
             Instant updatedAt,
-            String error) {}
+            @Nullable String error) {}
 
     /** Notes an operation whose `changed` is done and whose `syncing` waits for the broker. */
     public View start(Scope scope, AccountEntity account, String kind, String changed, String syncing) {

@@ -1,19 +1,25 @@
 package io.penstock.controlplane.tenants.org;
 
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Self;
 import io.penstock.controlplane.platform.web.Shown;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Size;
 import jakarta.ws.rs.Consumes;
@@ -25,16 +31,17 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Organisations. */
 @Path("/v1")
+@Tag("organizations")
 @Produces("application/json")
 @RunOnVirtualThread
 public class OrganizationResource {
@@ -43,7 +50,6 @@ public class OrganizationResource {
     private final Organizations organizations;
     private final OrganizationRepository repository;
     private final Paging paging;
-    private final Bodies bodies;
     private final Audit audit;
     private final Idempotency idempotency;
     private final OrganizationStarter starter;
@@ -55,7 +61,6 @@ public class OrganizationResource {
             Organizations organizations,
             OrganizationRepository repository,
             Paging paging,
-            Bodies bodies,
             Audit audit,
             Idempotency idempotency,
             OrganizationStarter starter,
@@ -65,7 +70,6 @@ public class OrganizationResource {
         this.organizations = organizations;
         this.repository = repository;
         this.paging = paging;
-        this.bodies = bodies;
         this.audit = audit;
         this.idempotency = idempotency;
         this.starter = starter;
@@ -73,11 +77,25 @@ public class OrganizationResource {
     }
 
     /** An organisation as it is shown. */
+    @Schema
     public record Organization(
-            String id, String name, String state, String role, Instant createdAt, Instant updatedAt, String etag)
+            @Doc(id = "org") String id,
+            String name,
+            @Doc(values = {"active", "suspended", "closed"}) String state,
+
+            @Nullable
+            @Doc(
+                    value = "Strongest role in the whole organisation; null when there are roles in projects only.",
+                    schema = "Role")
+            String role,
+
+            Instant createdAt,
+            Instant updatedAt,
+            String etag)
             implements Shown {}
 
     /** A new organisation. */
+    @Schema(input = true)
     public record OrganizationCreate(
             @NotNull(message = "a name is needed") @Size(min = 1, max = 80, message = "1 to 80 characters")
             String name) {
@@ -87,6 +105,7 @@ public class OrganizationResource {
     }
 
     /** What may be changed. */
+    @Schema(input = true)
     public record OrganizationPatch(
             @Size(min = 1, max = 80, message = "1 to 80 characters")
             String name) {}
@@ -94,6 +113,7 @@ public class OrganizationResource {
     @GET
     @Self(tokens = true, sso = true)
     @Path("/orgs")
+    @Endpoint(id = "listOrganizations", summary = "Own organisations")
     public Paging.Page<Organization> list(@Context UriInfo uri) {
         Window window = paging.window(uri);
         List<Organization> all = organizations.admitting(request.principal()).stream()
@@ -107,9 +127,16 @@ public class OrganizationResource {
     @Self
     @Path("/orgs")
     @Consumes("application/json")
-    public Response create(byte[] body) {
-        OrganizationCreate form = bodies.read(body, OrganizationCreate.class);
-        return idempotency.once(body, () -> {
+    @Endpoint(
+            id = "createOrganization",
+            summary = "Start an organisation",
+            description = "The caller becomes its owner. Its first project and account follow within seconds; `GET "
+                    + "/v1/me` shows the progress. A person starts at most five by default.",
+            parameters = "IdemKey")
+    @Returns(status = 201)
+    public RestResponse<Organization> create(Body<OrganizationCreate> body) {
+        OrganizationCreate form = body.read();
+        return idempotency.once(body.bytes(), () -> {
             String id = starter.startAnother(request.principal(), form.name());
             return Idempotency.Answer.created("/v1/orgs/", tenancy.onOrganization(request.principal(), id, this::load));
         });
@@ -118,17 +145,20 @@ public class OrganizationResource {
     @GET
     @Requires(value = Permission.ORGANIZATION_READ, somewhere = true)
     @Path("/orgs/{org}")
-    public Response get(@PathParam("org") String org) {
-        return Etags.answer(tenancy.onOrganization(request.principal(), org, this::load));
+    @Endpoint(id = "getOrganization", summary = "Read an organisation")
+    public RestResponse<Organization> get(@PathParam("org") String org) {
+        return Etags.ok(tenancy.onOrganization(request.principal(), org, this::load));
     }
 
     @PATCH
     @Requires(Permission.ORGANIZATION_WRITE)
     @Path("/orgs/{org}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, byte[] body) {
-        OrganizationPatch patch = bodies.read(body, OrganizationPatch.class);
-        return Etags.answer(tenancy.onOrganization(request.principal(), org, scope -> {
+    @Endpoint(id = "updateOrganization", summary = "Rename an organisation")
+    public RestResponse<Organization> update(
+            @PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, Body<OrganizationPatch> body) {
+        OrganizationPatch patch = body.read();
+        return Etags.ok(tenancy.onOrganization(request.principal(), org, scope -> {
             OrganizationEntity row = repository.findById(scope.orgId());
             Etags.check(ifMatch, Etags.ofVersion(row.version));
             if (patch.name() != null && !patch.name().equals(row.name)) {

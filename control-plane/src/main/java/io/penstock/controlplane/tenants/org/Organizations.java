@@ -1,10 +1,13 @@
 package io.penstock.controlplane.tenants.org;
 
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Role;
 import io.penstock.controlplane.platform.tenancy.SignInRules;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.support.sql.Sql;
+import jakarta.annotation.Nullable;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +27,23 @@ public class Organizations {
     }
 
     /** An organisation and the strongest role in the whole of it; null when there are roles in projects only. `needs` is what the session lacks there, or null. */
-    public record Membership(String id, String name, String role, String needs) {}
+    @Schema
+    public record Membership(
+            @Doc(id = "org") String id,
+            String name,
+
+            @Nullable
+            @Doc(
+                    value = "Strongest role in the whole organisation; null when there are roles in projects only.",
+                    schema = "Role")
+            String role,
+
+            @Nullable
+            @Doc(
+                    value = "What the organisation requires and this session lacks. Calls to it then give 403 "
+                            + "`sso_required` or `second_factor_required`.",
+                    values = {"sso", "second_factor"})
+            String needs) {}
 
     /** Those of {@link #memberships} that admit the session. */
     public List<Membership> admitting(Principal who) {

@@ -1,6 +1,9 @@
 package io.penstock.controlplane.tenants.plan;
 
 import io.penstock.claims.RateLimits;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
+import jakarta.annotation.Nullable;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +27,7 @@ public record Entitlement(
         List<ProjectRestriction> projectRestrictions,
         List<Throttle> throttles) {
     /** A version of a plan. */
+    @Schema
     public record PlanRef(String key, int version, String name) {
         public PlanRef {
             Objects.requireNonNull(key, "plan.key");
@@ -32,7 +36,15 @@ public record Entitlement(
     }
 
     /** The restriction of one project's accounts, by a budget. */
-    public record ProjectRestriction(String projectId, Restriction restriction, String reason) {
+    @Schema(description = "What a project's budget enforces.")
+    public record ProjectRestriction(
+            String projectId,
+
+            @Doc("What the broker enforces; see `BudgetAction`.")
+            Restriction restriction,
+
+            @Nullable @Doc(values = {"payment_overdue", "budget_exceeded", "allowance_used", "abuse", "legal", "other"})
+            String reason) {
         public ProjectRestriction {
             Objects.requireNonNull(projectId, "project_id");
             Objects.requireNonNull(restriction, "restriction");
@@ -40,7 +52,13 @@ public record Entitlement(
     }
 
     /** The rates to which a spent budget slows accounts down. {@code projectId} is null for the whole organisation. */
-    public record Throttle(String projectId, long messagesPerSecond, long bytesPerSecond) {
+    @Schema(description = "The rates to which a spent budget slows each account down on each node.")
+    public record Throttle(
+            @Nullable @Doc("Null for the whole organisation.")
+            String projectId,
+
+            long messagesPerSecond,
+            long bytesPerSecond) {
         public Throttle {
             if (messagesPerSecond < 1 || bytesPerSecond < 1) {
                 throw new IllegalArgumentException("a throttle needs rates above 0");

@@ -1,11 +1,16 @@
 package io.penstock.controlplane.tenants.plan;
 
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -16,6 +21,7 @@ import java.util.List;
 
 /** An organisation's limits with their arithmetic, from the control plane's own copy. */
 @Path("/v1")
+@Tag("billing")
 @Produces("application/json")
 @RunOnVirtualThread
 public class LimitsResource {
@@ -32,35 +38,65 @@ public class LimitsResource {
     }
 
     /** {@code plan} is null without billing; {@code enforcing} is true until the broker has a changed restriction. */
+    @Schema
     public record Limits(
+            @Nullable @Doc("Null in an installation without billing.")
             Entitlement.PlanRef plan,
+
             Standing standing,
-            List<Entitlement.ProjectRestriction> projectRestrictions,
+            @Doc("Only projects that the caller may see.") List<Entitlement.ProjectRestriction> projectRestrictions,
+
+            @Doc("True until the broker has received a changed restriction.")
             boolean enforcing,
+
             List<Line> limits,
             List<PlanRateLimit> rateLimits,
+
+            @Doc("Only those of the organisation and of projects that the caller may see.")
             List<Entitlement.Throttle> throttles) {}
 
     /** The most that each account may do in a second on each node; -1 is unlimited. */
-    public record PlanRateLimit(String name, long allowed, long planAllowed, Instant overrideExpiresAt) {}
+    @Schema(description = "The most that each account may do in a second on each node.")
+    public record PlanRateLimit(
+            @Doc(schema = "LimitName") String name,
+            @Doc("With overrides; -1 is unlimited.") long allowed,
+            @Doc("What the plan alone allows.") long planAllowed,
+            @Nullable Instant overrideExpiresAt) {}
 
     /** One limit; -1 is unlimited. Of a ceiling, {@code used} is the largest value among the accounts. */
+    @Schema(name = "Limit")
     public record Line(
-            String name,
+            @Doc(schema = "LimitName") String name,
+
+            @Doc(
+                    value = "`organization`: a pool that the accounts divide. `account`: a ceiling for each account.",
+                    values = {"organization", "account"})
             String scope,
-            long allowed,
-            long planAllowed,
-            Instant overrideExpiresAt,
+
+            @Doc("With overrides; -1 is unlimited.") long allowed,
+            @Doc("What the plan alone allows.") long planAllowed,
+            @Nullable Instant overrideExpiresAt,
+
+            @Doc("What is handed out, not what is in use at the moment; -1 if an account is unlimited.")
             long used,
-            long remaining,
-            List<LimitPart> parts) {}
+
+            @Doc("-1 is unlimited.") long remaining,
+            @Doc("Only accounts that the caller may see.") List<LimitPart> parts) {}
 
     /** One account's share. */
-    public record LimitPart(String id, String name, long amount) {}
+    @Schema
+    public record LimitPart(
+            String id,
+            String name,
+            @Doc("The account's share; -1 is unlimited.") long amount) {}
 
     @GET
     @Requires(value = Permission.ORGANIZATION_READ, somewhere = true)
     @Path("/orgs/{org}/limits")
+    @Endpoint(
+            id = "getLimits",
+            summary = "Read the limits and their use",
+            description = "Answers while billing is away, and without billing.")
     public Limits get(@PathParam("org") String org) {
         return tenancy.onOrganization(request.principal(), org, this::limits);
     }

@@ -1,21 +1,32 @@
 package io.penstock.controlplane.tenants.plan;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
+import jakarta.annotation.Nullable;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 
 /** Whether an organisation is restricted, and why. All but the first two fields may be null. */
+@Schema(description = "Whether the organisation is restricted, and why.")
 public record Standing(
-        State state,
+        @Doc(schema = "StandingState") State state,
+
+        @Doc("What the broker enforces; see `BudgetAction`.")
         Restriction restriction,
+
+        @Nullable @Doc(values = {"payment_overdue", "budget_exceeded", "allowance_used", "abuse", "legal", "other"})
         String reason,
-        String message,
-        Instant since,
-        State nextState,
+
+        @Nullable @Doc("A sentence for the user.") String message,
+        @Nullable Instant since,
+        @Nullable @Doc(schema = "StandingState") State nextState,
+
+        @Nullable @Doc("When `next_state` begins unless the invoice is paid.")
         Instant nextStateAt) {
     static final Standing ACTIVE = new Standing(State.ACTIVE, Restriction.NONE, null, null, null, null, null);
 

@@ -4,16 +4,18 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.clients.command.Outcome;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Bodies;
-import io.penstock.support.web.Etags;
+import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.platform.web.Names;
@@ -24,6 +26,9 @@ import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.SyncQueue;
 import io.penstock.controlplane.tenants.plan.Pool;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Pattern;
@@ -39,7 +44,6 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
-import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Clock;
 import java.time.Instant;
@@ -48,9 +52,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** Projects. */
 @Path("/v1")
+@Tag("projects")
 @Produces("application/json")
 @RunOnVirtualThread
 public class ProjectResource {
@@ -67,7 +73,6 @@ public class ProjectResource {
     private final Commands commands;
     private final DryRuns dryRuns;
     private final Paging paging;
-    private final Bodies bodies;
     private final Idempotency idempotency;
     private final Audit audit;
     private final Ids ids;
@@ -85,7 +90,6 @@ public class ProjectResource {
             Commands commands,
             DryRuns dryRuns,
             Paging paging,
-            Bodies bodies,
             Idempotency idempotency,
             Audit audit,
             Ids ids,
@@ -101,7 +105,6 @@ public class ProjectResource {
         this.commands = commands;
         this.dryRuns = dryRuns;
         this.paging = paging;
-        this.bodies = bodies;
         this.idempotency = idempotency;
         this.audit = audit;
         this.ids = ids;
@@ -110,53 +113,111 @@ public class ProjectResource {
     }
 
     /** A project as it is shown. */
+    @Schema
     public record Project(
-            String id,
-            String organizationId,
-            String name,
-            String description,
+            @Doc(id = "proj") String id,
+            @Doc(id = "org") String organizationId,
+            @Doc(schema = "Slug") String name,
+            @Doc(maxLength = 500) String description,
+
+            @Doc(
+                    value = "In a production project accounts, streams and buckets are protected from deletion unless"
+                            + " said otherwise.",
+                    values = {"development", "production"})
             String environment,
+
+            @Doc("While true a deletion is refused with 409 deletion_protected.")
             boolean deletionProtection,
+
             Instant createdAt,
             Instant updatedAt,
             long accountCount,
+
+            @Doc(
+                    value = "Replicas of a new stream or bucket in its accounts when the creator names no number, "
+                            + "over this API or from a client: 3 in a production project where the service has three "
+                            + "zones, otherwise 1, and never less than `min_replicas`.",
+                    minimum = 1,
+                    maximum = 5)
             int defaultReplicas,
+
+            @Doc(
+                    value = "Fewest replicas of a new stream or bucket in its accounts. The broker raises a lower "
+                            + "number from a NATS client. One replica stays possible with an explicit `num_replicas: 1`"
+                            + " in this API, or with stream metadata `penstock.single_replica: \"true\"`. Existing "
+                            + "streams keep their replicas. At most as many as the service has zones.",
+                    minimum = 1,
+                    maximum = 5)
             int minReplicas,
+
+            @Doc(value = "Most replicas that the service places, one in each of its zones.", minimum = 1, maximum = 5)
             int maxReplicas,
+
             String etag)
             implements Shown {}
 
     /** A new project. */
+    @Schema(input = true)
     public record ProjectCreate(
-            @NotNull(message = "a name is needed") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
-            String name,
-
-            @Size(max = 500, message = "at most 500 characters")
-            String description,
-
-            @Pattern(regexp = ENVIRONMENT, message = ENVIRONMENT_RULE)
-            String environment,
-
-            Boolean deletionProtection,
-            Integer minReplicas) {}
-
-    /** What may be changed. */
-    public record ProjectPatch(
+            @Doc(schema = "Slug")
+            @NotNull(message = "a name is needed")
             @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
             String name,
 
             @Size(max = 500, message = "at most 500 characters")
             String description,
 
+            @Doc(
+                    value = "In a production project accounts, streams and buckets are protected from deletion unless"
+                            + " said otherwise.",
+                    values = {"development", "production"})
             @Pattern(regexp = ENVIRONMENT, message = ENVIRONMENT_RULE)
             String environment,
 
+            @Doc("While true a deletion is refused with 409 deletion_protected.")
             Boolean deletionProtection,
+
+            @Doc(
+                    value = "Fewest replicas of a new stream or bucket in its accounts. The broker raises a lower "
+                            + "number from a NATS client. One replica stays possible with an explicit `num_replicas: 1`"
+                            + " in this API, or with stream metadata `penstock.single_replica: \"true\"`. Existing "
+                            + "streams keep their replicas. At most as many as the service has zones. 1 when left out.",
+                    minimum = 1,
+                    maximum = 5)
+            Integer minReplicas) {}
+
+    /** What may be changed. */
+    @Schema(input = true)
+    public record ProjectPatch(
+            @Doc(schema = "Slug") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
+            String name,
+
+            @Size(max = 500, message = "at most 500 characters")
+            String description,
+
+            @Doc(
+                    value = "In a production project accounts, streams and buckets are protected from deletion unless"
+                            + " said otherwise.",
+                    values = {"development", "production"})
+            @Pattern(regexp = ENVIRONMENT, message = ENVIRONMENT_RULE)
+            String environment,
+
+            @Doc("While true a deletion is refused with 409 deletion_protected.")
+            Boolean deletionProtection,
+
+            @Doc(
+                    value = "Fewest replicas of a new stream or bucket in its accounts. The broker raises a lower "
+                            + "number from a NATS client. One replica stays possible with an explicit `num_replicas: 1`"
+                            + " in this API, or with stream metadata `penstock.single_replica: \"true\"`. Existing "
+                            + "streams keep their replicas. At most as many as the service has zones.",
+                    minimum = 1,
+                    maximum = 5)
             Integer minReplicas) {}
 
     @GET
     @Requires(value = Permission.PROJECTS_READ, somewhere = true)
     @Path("/orgs/{org}/projects")
+    @Endpoint(id = "listProjects", summary = "List projects")
     public Paging.Page<Project> list(
             @PathParam("org") String org, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
         Window window = paging.window(uri);
@@ -172,14 +233,16 @@ public class ProjectResource {
     @Requires(Permission.PROJECTS_WRITE)
     @Path("/orgs/{org}/projects")
     @Consumes("application/json")
-    public Response create(@PathParam("org") String org, @QueryParam("dry_run") boolean dryRun, byte[] body) {
-        ProjectCreate form = bodies.read(body, ProjectCreate.class);
+    @Endpoint(id = "createProject", summary = "Create a project", parameters = "IdemKey")
+    @Returns(status = 201)
+    public RestResponse<Project> create(
+            @PathParam("org") String org, @QueryParam("dry_run") boolean dryRun, Body<ProjectCreate> body) {
+        ProjectCreate form = body.read();
         if (dryRun) {
-            return Response.ok(dryRuns.ofOrganization(org, scope -> Outcome.created(make(scope, form))))
-                    .build();
+            return DryRuns.answer(dryRuns.ofOrganization(org, scope -> Outcome.created(make(scope, form))));
         }
         return idempotency.once(
-                body,
+                body.bytes(),
                 () -> tenancy.onOrganization(request.principal(), org, scope -> {
                     Project made = make(scope, form);
                     return idempotency.settle(Idempotency.Answer.created("/v1/projects/", made));
@@ -200,20 +263,22 @@ public class ProjectResource {
     @GET
     @Requires(Permission.PROJECTS_READ)
     @Path("/projects/{project}")
-    public Response get(@PathParam("project") String id) {
-        return Etags.answer(tenancy.onResource(request.principal(), id, scope -> view(projects.get(scope, id))));
+    @Endpoint(id = "getProject", summary = "Read a project")
+    public RestResponse<Project> get(@PathParam("project") String id) {
+        return Etags.ok(tenancy.onResource(request.principal(), id, scope -> view(projects.get(scope, id))));
     }
 
     @PATCH
     @Requires(Permission.PROJECTS_WRITE)
     @Path("/projects/{project}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(
+    @Endpoint(id = "updateProject", summary = "Rename a project")
+    public RestResponse<Project> update(
             @PathParam("project") String id,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun,
-            byte[] body) {
-        ProjectPatch patch = bodies.read(body, ProjectPatch.class);
+            Body<ProjectPatch> body) {
+        ProjectPatch patch = body.read();
         Function<Scope, Outcome<Project>> work = scope -> change(scope, id, ifMatch, patch);
         return commands.update(id, dryRun, work);
     }
@@ -249,7 +314,8 @@ public class ProjectResource {
     @DELETE
     @Requires(Permission.PROJECTS_WRITE)
     @Path("/projects/{project}")
-    public Response delete(
+    @Endpoint(id = "deleteProject", summary = "Delete an empty project")
+    public RestResponse<Object> delete(
             @PathParam("project") String id,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun) {
