@@ -1,0 +1,135 @@
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createAccount, createOperator, createUser, type KeyPair } from '@nats-io/nkeys';
+import { expect, test } from '@playwright/test';
+import { freePorts } from '../support/ports.ts';
+import { root } from '../support/stack.ts';
+
+// These tests kill their node, so they have their own and leave the shared stack alone.
+
+const examples = join(root, 'docs/examples');
+const children: ChildProcess[] = [];
+let cwd: string;
+let env: NodeJS.ProcessEnv;
+
+/** Prepares a program and returns its command line. */
+const commands: Record<string, (name: 'publisher' | 'worker') => string[]> = {
+  go: (name) => {
+    execFileSync('go', ['build', '-buildvcs=false', '-o', cwd, `./${name}`], { cwd: join(examples, 'go') });
+    return [join(cwd, name)];
+  },
+  java: (name) => [
+    process.env.JAVA_HOME ? join(process.env.JAVA_HOME, 'bin/java') : 'java',
+    '-XX:TieredStopAtLevel=1',
+    '-cp',
+    readFileSync(join(root, 'local-stack/target/test.classpath'), 'utf8').trim(),
+    join(examples, 'java/src/main/java/example', name === 'worker' ? 'Worker.java' : 'Publisher.java'),
+  ],
+  javascript: (name) => {
+    cpSync(join(examples, `javascript/${name}.mjs`), join(cwd, `${name}.mjs`));
+    return [process.execPath, `${name}.mjs`];
+  },
+  python: (name) => [process.env.PENSTOCK_PYTHON ?? 'python3', join(examples, `python/${name}.py`)],
+};
+
+function start([program = '', ...args]: string[]) {
+  const child = spawn(program, args, { cwd, env });
+  children.push(child);
+  let output = '';
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (output += String(text)));
+  const prints = (text: RegExp) => expect.poll(() => output, { intervals: [50] }).toMatch(text);
+  return { child, prints, output: () => output };
+}
+
+async function kill(child: ChildProcess): Promise<void> {
+  if (child.kill('SIGKILL')) await once(child, 'exit');
+}
+
+async function startNode(): Promise<ChildProcess> {
+  const node = start([join(root, 'data-plane/server/target/dist/nats-server'), '-c', 'node.conf']);
+  await node.prints(/Server is ready/);
+  return node.child;
+}
+
+function shell(script: string): string {
+  return execFileSync('bash', ['-ec', script], { cwd, env, encoding: 'utf8' });
+}
+
+function jwt(issuer: KeyPair, subject: KeyPair, nats: object): string {
+  const claims = { iat: 1, iss: issuer.getPublicKey(), sub: subject.getPublicKey(), nats: { ...nats, version: 2 } };
+  const signed = [{ typ: 'JWT', alg: 'ed25519-nkey' }, claims]
+    .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
+    .join('.');
+  return `${signed}.${Buffer.from(issuer.sign(Buffer.from(signed))).toString('base64url')}`;
+}
+
+test.beforeEach(async () => {
+  cwd = mkdtempSync(join(tmpdir(), 'penstock-examples-'));
+  symlinkSync(join(root, 'tests/e2e/node_modules'), join(cwd, 'node_modules'));
+  const address = `127.0.0.1:${(await freePorts(1))[0]}`;
+  const [operator, system, account, user] = [createOperator(), createAccount(), createAccount(), createUser()];
+  const unlimited = { subs: -1, data: -1, payload: -1 };
+  const limits = { ...unlimited, conn: -1, disk_storage: -1, streams: -1, consumer: -1 };
+  writeFileSync(
+    join(cwd, 'node.conf'),
+    `listen: "${address}"
+    jetstream { store_dir: store }
+    operator: ${jwt(operator, operator, { type: 'operator' })}
+    system_account: ${system.getPublicKey()}
+    resolver: MEMORY
+    resolver_preload {
+      ${system.getPublicKey()}: ${jwt(operator, system, { type: 'account', limits: unlimited })}
+      ${account.getPublicKey()}: ${jwt(operator, account, { type: 'account', limits })}
+    }`,
+  );
+  const block = (name: string, text: string) => `-----BEGIN ${name}-----\n${text}\n------END ${name}------\n\n`;
+  writeFileSync(
+    join(cwd, 'user.creds'),
+    block('NATS USER JWT', jwt(account, user, { type: 'user', ...unlimited })) +
+      block('USER NKEY SEED', Buffer.from(user.getSeed()).toString()),
+  );
+  env = {
+    ...process.env,
+    NATS_CONTEXT: '',
+    NATS_URL: `nats://${address}`,
+    NATS_CREDS: 'user.creds',
+    NATS_TIMEOUT: '20s',
+  };
+});
+
+test.afterEach(async () => {
+  await Promise.all(children.splice(0).map(kill));
+  rmSync(cwd, { recursive: true });
+});
+
+for (const [language, command] of Object.entries(commands)) {
+  test(`the ${language} examples store each task once and finish it across a restart`, async () => {
+    const node = await startNode();
+    shell(/```sh\n(.*?)```/s.exec(readFileSync(join(examples, 'README.md'), 'utf8'))?.[1] ?? 'false');
+    shell('nats stream edit TASKS --max-msg-size 200 --force');
+    const worker = start(command('worker'));
+    const publisher = start(command('publisher'));
+    publisher.child.stdin.write('1\n');
+    await publisher.prints(/stored 1 at sequence 1/);
+    await worker.prints(/processed 1/);
+
+    await kill(node);
+    publisher.child.stdin.write('2\n1\nbroken\n');
+    await publisher.prints(/retrying 2/);
+    await startNode();
+    await publisher.prints(/stored broken at sequence 3/);
+    await worker.prints(/processed 2/);
+    await worker.prints(/failed broken.*failed broken/s);
+    await expect
+      .poll(() => JSON.parse(shell('nats stream info TASKS --json')) as object)
+      .toMatchObject({ state: { messages: 1, first_seq: 3, last_seq: 3 } });
+
+    publisher.child.stdin.end(`${'9'.repeat(200)}\n`);
+    await publisher.prints(/message size exceeds/);
+    await expect.poll(() => publisher.child.exitCode).toBe(1);
+    expect(publisher.output()).not.toMatch(/retrying.*message size exceeds/);
+  });
+}
