@@ -26,6 +26,7 @@ import io.penstock.controlplane.tenants.group.GroupScopes;
 import io.penstock.controlplane.tenants.group.PermissionSet;
 import io.penstock.controlplane.tenants.project.DefaultReplicas;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
+import io.penstock.support.job.Backoff;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Duration;
@@ -43,7 +44,7 @@ public class Reconciler {
     private static final Logger LOG = Logger.getLogger(Reconciler.class);
 
     private static final Duration POLL = Duration.ofSeconds(1);
-    private static final Duration LONGEST_WAIT = Duration.ofMinutes(1);
+    private static final Backoff RETRY = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
     private final Tenancy tenancy;
     private final SyncQueue queue;
@@ -130,7 +131,6 @@ public class Reconciler {
             finish(task, reconcile(task.orgId(), task.accountId()));
         } catch (RuntimeException failed) {
             LOG.warnf("account %s is not in sync: %s", task.accountId(), failed.toString());
-            Duration wait = Duration.ofSeconds(1L << Math.min(6, task.attempts()));
             tenancy.runAs(
                     task.orgId(),
                     scope -> accounts.update(
@@ -138,7 +138,7 @@ public class Reconciler {
                             "account-service could not be reached or refused",
                             task.accountId()));
             tenancy.worker(() -> {
-                queue.again(task, wait.compareTo(LONGEST_WAIT) > 0 ? LONGEST_WAIT : wait, true);
+                queue.again(task, RETRY.pause(task.attempts()), true);
                 return null;
             });
         }

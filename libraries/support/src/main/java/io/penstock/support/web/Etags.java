@@ -2,7 +2,6 @@ package io.penstock.support.web;
 
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
-import jakarta.ws.rs.core.Response;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -20,11 +19,6 @@ public final class Etags {
 
     public static String ofContent(String content) {
         return "\"h" + HexFormat.of().formatHex(sha256(content.getBytes(StandardCharsets.UTF_8)), 0, 10) + "\"";
-    }
-
-    /** Shows something with its tag. */
-    public static Response answer(Tagged shown) {
-        return Response.ok(shown).header("ETag", shown.etag()).build();
     }
 
     /** Answers 200 with the object and its tag. */
