@@ -4,11 +4,11 @@
 . "$ROOT/scripts/lint.sh"
 . "$ROOT/scripts/skips.sh"
 
-SUITES="quick lint wire provider services faults console acceptance e2e chaos shots regions terraform deploy"
+SUITES="quick lint wire provider services faults console acceptance e2e recovery chaos upgrade shots regions terraform deploy"
 
 suite_help() {
   cat <<'EOF'
-Usage: ./penstock test [SUITE ...]      without a name: all, as CI does; A+B+C runs them two at a time, in that order
+Usage: ./penstock test [SUITE ...]      without a name: the gate, as in CI; A+B+C runs them two at a time, in that order
 
   quick     gates (format, Error Prone, lint) and unit, property and simulation tests of every Java module
   lint      shellcheck, Prettier and ESLint over shell and TypeScript files
@@ -20,8 +20,10 @@ Usage: ./penstock test [SUITE ...]      without a name: all, as CI does; A+B+C r
   console   type check, lint, unit and component tests of the web console, and its journeys in a browser
   acceptance the Terraform provider's kinds, kills and secrets against the real stack, with the newest Terraform
   e2e       the journeys of a new user in a browser, on the whole stack
+  recovery  a stack of two regions is backed up, destroyed and restored; then a region is killed and a mirror promoted
   chaos     two short runs, drawn anew each time, of three nodes under load and faults, their invariants checked; needs
             root and network namespaces
+  upgrade   three nodes of the last release are upgraded one by one under load; needs the same, and the git history
 
 A test that lacks a tool or a right is named and left out; with CI=true it fails the run.
 
@@ -78,7 +80,7 @@ suite_acceptance() {
 acceptance_newest() { acceptance "$TERRAFORM" -skip 'TestAccFiveHundredStreams|TestAccThreeNodes|TestAccKilledControlPlane'; }
 
 suite_terraform() {
-  provider_gates; install_terraform; install_go_tools; provider_docs
+  provider_gates; install_terraform; install_old_terraform; install_go_tools; provider_docs
   provider_unit "$TERRAFORM_1_11"; provider_unit "$TERRAFORM"
   on_a_stack 3 acceptance_all
 }
@@ -128,18 +130,26 @@ suite_faults() {
 }
 
 # Short runs: what they draw differs each time. The long ones are ./penstock chaos cluster.
-suite_chaos() {
+suite_chaos() { with_networks chaos "$ROOT/penstock" chaos cluster --runs 2 --seconds 10; }
+
+suite_upgrade() {
+  . "$ROOT/tests/deploy/upgrade.sh"
+  with_networks upgrade short_upgrade
+}
+
+# Runs a command that makes networks and disks for its nodes, or leaves the suite out. $1: the suite; the rest is the command.
+with_networks() {
   if [ "$(id -u)" != 0 ]; then
-    left_out "chaos needs root for its networks and disks"
+    left_out "$1 needs root for its networks and disks"
     return 0
   fi
   install_fault_tools
   if ! has_networks; then
-    left_out "chaos needs network namespaces, which this machine does not give"
+    left_out "$1 needs network namespaces, which this machine does not give"
     return 0
   fi
   short_lived_nodes
-  "$ROOT/penstock" chaos cluster --runs 2 --seconds 10
+  "${@:2}"
 }
 
 # Whether networks of their own and rules in them can be had.
@@ -158,6 +168,12 @@ suite_services() {
 suite_e2e() {
   install_go_tools; install_browser; install_clients; build_all
   (cd "$ROOT/tests/e2e" && npm test)
+}
+
+suite_recovery() {
+  . "$ROOT/tests/deploy/tools.sh"
+  build_all; short_lived_nodes
+  playwright_proof recovery
 }
 
 suite_regions() {
@@ -221,21 +237,6 @@ failed_tests() {
     cut -c1-200 | sed "s/^ */$1: /" >&2 || true
 }
 
-# Installs what the suites need before any of them starts: two package managers must not run side by side.
-install_for() {
-  local suite
-  for suite in "$@"; do
-    case $suite in
-      lint) install_shellcheck; install_console_packages ;;
-      quick | acceptance | terraform) install_go_tools ;;
-      services) install_stripe_mock ;;
-      wire | faults) install_go_tools; if [ "$(id -u)" = 0 ]; then install_fault_tools; fi ;;
-      console | e2e | shots | regions) install_browser; install_console_packages ;;
-      chaos) if [ "$(id -u)" = 0 ]; then install_fault_tools; fi ;;
-    esac
-  done
-}
-
 # Runs one suite and records its exit code and its seconds. No suite is run inside `if` or `||`: that would switch errexit
 # off within it.
 timed_suite() {
@@ -256,7 +257,7 @@ lane() {
 build_for_group() {
   case +$1+ in
     *+quick+*) ;; # quick runs the build itself
-    *+wire+* | *+services+* | *+faults+* | *+acceptance+* | *+e2e+* | *+chaos+* | *+shots+* | *+regions+* | *+terraform+* | *+deploy*) build_all ;;
+    *+wire+* | *+services+* | *+faults+* | *+acceptance+* | *+e2e+* | *+recovery+* | *+upgrade+* | *+chaos+* | *+shots+* | *+regions+* | *+terraform+* | *+deploy*) build_all ;;
   esac
 }
 
@@ -289,21 +290,18 @@ run_suites() {
   FAILED= TOOK=
   case ${1:-} in -h | --help) suite_help; return 0 ;; esac
   # The first group needs no Java build and uses the core that the build often leaves free. Long suites come first.
-  # Chaos runs alone: it adds network interfaces, which makes a browser drop its requests.
-  [ $# -gt 0 ] || set -- quick+lint+provider+console e2e+wire+services+acceptance+faults chaos
+  # Chaos and upgrade run alone: they add network interfaces, which makes a browser drop its requests.
+  [ $# -gt 0 ] || set -- quick+lint+provider+console e2e+wire+services+acceptance+recovery+faults chaos upgrade
   for suite in ${*//+/ }; do
     case " $SUITES " in *" ${suite/#deploy:*/deploy} "*) ;; *) say "penstock: there is no suite \"$suite\""; suite_help >&2; exit 2 ;; esac
   done
   LOGS=$(mktemp -d "${TMPDIR:-/tmp}/penstock-test.XXXXXX")
   touch "$LOGS/started"
-  install_for ${*//+/ }
+  prepare_suites ${*//+/ }
   for suite in "$@"; do run_suite "$suite"; done
   # Once more at the end, where it is looked for, and which may be all that is kept of a long output.
   for suite in $FAILED; do complaint "$suite"; done
   for suite in $FAILED; do failed_tests "$suite"; done
   say "Seconds:${TOOK%,}"
-  [ -z "$FAILED" ] || die "failed:$FAILED"
-  check_skips "$LOGS/started"
-  rm -r "$LOGS"
-  say "All suites passed after $((SECONDS / 60)) min $((SECONDS % 60)) s: $*"
+  finish_run "$LOGS" "$FAILED" "$*" "$(for suite in $SUITES; do [[ " ${*//+/ } " == *" $suite "* ]] || printf ' %s' "$suite"; done)"
 }

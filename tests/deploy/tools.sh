@@ -1,19 +1,6 @@
 # shellcheck shell=bash
 # Sourced by ./penstock: installs and runs what the parts of the suite `deploy` share.
 
-# Installs packages of conda-forge into one environment and puts it on PATH. Arguments: package specifications.
-conda_tool() {
-  local home=$TOOLS/conda-${1%%[=<>]*}
-  if [ "$(cat "$home/.packages" 2>/dev/null)" != "$*" ]; then
-    command -v micromamba >/dev/null || die "micromamba is needed to install $* from conda-forge."
-    say "Installing $* …"
-    rm -rf "$home"
-    micromamba create -q -y -p "$home" --override-channels -c conda-forge "$@" >&2 || die "$* could not be installed"
-    printf '%s\n' "$*" >"$home/.packages"
-  fi
-  export PATH=$home/bin:$PATH
-}
-
 # Installs a Debian package unless its command exists. $1: the command; $2: the package.
 debian_tool() {
   if command -v "$1" >/dev/null; then return 0; fi

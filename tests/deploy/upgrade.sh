@@ -2,14 +2,27 @@
 # Sourced by ./penstock: rolling upgrades of a cluster under load, and services of two releases on one database.
 
 FIRST_RELEASE=096f7c5
-PREVIOUS_RELEASE=8a3009fa
+# The whole hash, because git fetches no abbreviated one.
+PREVIOUS_RELEASE=8a3009fae61cd9d2586d8d27004d1b5f5e552324
+
+release_home() { printf '%s' "$CACHE/releases/${1:0:8}"; }
+release_server() { printf '%s' "$(release_home "$1")/data-plane/server/target/dist/nats-server"; }
+
+# Whether the clone has a commit. A shallow clone fetches it from its origin.
+has_commit() {
+  git -C "$ROOT" cat-file -e "$1^{commit}" 2>/dev/null && return 0
+  [ "$(git -C "$ROOT" rev-parse --is-shallow-repository 2>/dev/null)" = true ] && git -C "$ROOT" fetch -q --depth 1 origin "$1"
+}
+
+# $1: the commit; $2: the Maven modules.
+is_built() { grep -qsF "$2" "$(release_home "$1")/.modules"; }
 
 # Builds a commit of this repository into the cache, once. $1: the commit; $2: the Maven modules.
 build_release() {
-  local home=$CACHE/releases/$1
-  if [ "$(cat "$home/.modules" 2>/dev/null)" = "$2" ]; then return 0; fi
-  git -C "$ROOT" cat-file -e "$1^{commit}" 2>/dev/null ||
-    die "commit $1 is not in this clone. Fetch the whole history: git fetch --unshallow"
+  local home
+  home=$(release_home "$1")
+  if is_built "$1" "$2"; then return 0; fi
+  has_commit "$1" || die "commit $1 is not in this clone. Fetch the whole history: git fetch --unshallow"
   say "Building release $1 …"
   need_maven
   rm -rf "$home"
@@ -21,6 +34,17 @@ build_release() {
   printf '%s\n' "$2" >"$home/.modules"
 }
 
+# The gate's case: only the nodes, and only from the previous release.
+short_upgrade() {
+  if ! is_built "$PREVIOUS_RELEASE" data-plane/server && ! has_commit "$PREVIOUS_RELEASE"; then
+    left_out "upgrade needs a git clone, to build the last release"
+    return 0
+  fi
+  build_server
+  build_release "$PREVIOUS_RELEASE" data-plane/server
+  "$ROOT/penstock" chaos rolling --previous "$(release_server "$PREVIOUS_RELEASE")" --mixed-seconds 3
+}
+
 prove_upgrade() {
   local release
   build_all
@@ -28,8 +52,8 @@ prove_upgrade() {
   build_release "$PREVIOUS_RELEASE" data-plane/server,account-service/service,control-plane,billing
   for release in "$FIRST_RELEASE" "$PREVIOUS_RELEASE"; do
     say "Rolling upgrade from $release …"
-    "$ROOT/penstock" chaos rolling --previous "$CACHE/releases/$release/data-plane/server/target/dist/nats-server"
+    "$ROOT/penstock" chaos rolling --previous "$(release_server "$release")"
   done
   mvn_run -Dquick -pl local-stack -Dtest=MixedReleasesTest -Dtest.excluded.tags= \
-    -Dpenstock.previous="$CACHE/releases/$PREVIOUS_RELEASE" test
+    -Dpenstock.previous="$(release_home "$PREVIOUS_RELEASE")" test
 }

@@ -1,0 +1,72 @@
+import { join } from 'node:path';
+import { expect, test } from '@playwright/test';
+import { store } from '../support/nats.ts';
+import { signIn } from '../support/person.ts';
+import { addresses, region } from '../support/stack.ts';
+import { type Tenant, tenant } from '../support/tenants.ts';
+import { contents } from './backup/contents.ts';
+import { BackedUpStack } from './backup/stack.ts';
+
+// The gate's short cases. The long ones are in backup.proof.ts and failover.regions.ts.
+test.describe.configure({ mode: 'serial' });
+
+let stack: BackedUpStack;
+let owner: Tenant;
+
+const path = (rest = '') => `/accounts/${owner.account}${rest}`;
+const until = (rest: string, expected: Record<string, unknown>) =>
+  expect(async () => expect(await owner.call('GET', path(rest))).toMatchObject(expected)).toPass({ timeout: 90_000 });
+const untilStored = (stream: string, messages: number) =>
+  until(`/streams/${stream}`, { state: { messages: String(messages) } });
+
+test.beforeAll(async ({ browser }) => {
+  stack = new BackedUpStack();
+  stack.start('--regions', '2', '--nodes', '1');
+  owner = await tenant(browser, 'owner');
+  await owner.page.goto('about:blank');
+  await owner.call('PATCH', path(), { regions: ['east', 'west'] });
+  await until('', { sync: { state: 'synced' }, pending_regions: [] });
+  await owner.call('POST', path('/streams'), { name: 'ORDERS', subjects: ['orders'] });
+  await owner.call('POST', path('/streams/ORDERS/consumers'), { name: 'reader' });
+  for (const text of ['first', 'second']) await owner.store('orders', text);
+  await owner.must('consumer', 'next', 'ORDERS', 'reader');
+  await owner.call('POST', path('/streams/ORDERS/actions/mirror'), { region: 'west' });
+  await untilStored('ORDERS_WEST', 2);
+});
+
+test.afterAll(() => stack.remove());
+
+test('a destroyed service is restored with its logins, credentials, messages and consumers', async ({ page }) => {
+  const folder = join(stack.folder, 'backups');
+  const before = await contents(owner);
+  expect(await stack.must('create', '--to', folder)).toContain('4 databases, 2 streams with 4 messages');
+  stack.destroy();
+
+  await stack.must('restore', '--from', folder, '--wrapping-key', stack.wrappingKey);
+
+  await page.goto(`${addresses().console}/auth/login?redirect=/`);
+  expect(await signIn(page, owner.who)).toBe(owner.account);
+  expect(await contents(owner)).toEqual(before);
+  expect(await owner.must('consumer', 'next', 'ORDERS', 'reader', '--raw')).toContain('second');
+});
+
+test('a mirror takes over from a killed region, and keeps the subjects when the region returns', async () => {
+  await owner.store('orders', 'before the loss');
+  await untilStored('ORDERS_WEST', 3);
+  region('kill', 'east');
+  await until('/streams', { data: [{ name: 'ORDERS_WEST' }], missing_regions: ['east'] });
+
+  await owner.call('POST', path('/streams/ORDERS_WEST/actions/promote'), {});
+  await store(
+    addresses().regions.find(({ name }) => name === 'west')?.client ?? '',
+    owner.creds,
+    'orders',
+    'meanwhile',
+  );
+
+  region('start', 'east');
+  await until('/streams/ORDERS', { superseded_by: { region: 'west', stream: 'ORDERS_WEST' } });
+  await owner.store('orders', 'after the return');
+  await untilStored('ORDERS_WEST', 5);
+  await untilStored('ORDERS', 3);
+});
