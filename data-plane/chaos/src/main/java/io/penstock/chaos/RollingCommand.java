@@ -22,10 +22,10 @@ import picocli.CommandLine.Option;
         name = "rolling",
         mixinStandardHelpOptions = true,
         description =
-                "Restarts the three nodes one after the other while clients publish, consume and ask, each knowing one"
-                        + " node only. The next goes when all are healthy and all replicas current. Ends with 1 when an"
-                        + " operation failed after its attempts, or something acknowledged was lost or came again."
-                        + " Needs root.")
+                "Restarts the three nodes one after the other while clients publish, consume and send"
+                + " requests. Each client is given one node's address. The next node restarts when all are"
+                + " healthy and all replicas current. Exits with 1 when an operation failed after its attempts,"
+                + " or something acknowledged was lost or redelivered. Needs root.")
 final class RollingCommand implements Callable<Integer> {
     private static final Duration START = Duration.ofMinutes(3);
     private static final Duration WHOLE = Duration.ofMinutes(3);
@@ -39,7 +39,7 @@ final class RollingCommand implements Callable<Integer> {
 
     @Option(
             names = "--lame-duck",
-            description = "Ends nodes by lame duck mode (SIGUSR2), which takes 30 s each, instead of SIGTERM.")
+            description = "Stops nodes by lame duck mode (SIGUSR2), which takes 30 s each, instead of SIGTERM.")
     private boolean lameDuck;
 
     @Option(
@@ -77,7 +77,10 @@ final class RollingCommand implements Callable<Integer> {
             boolean gated = previous != null && features.areMissing();
             workload.start();
             try (Client watcher = cluster.connect("app")) {
-                ChaosRun.sleep(QUIET);
+                // Cold nodes on a busy machine can take longer over a change of leader than the clients retry.
+                if (ChaosCluster.await(START, workload::isWarm) == null) {
+                    violations.stuck("the workload has not warmed up after %d s".formatted(START.toSeconds()));
+                }
                 for (int round = 1; round <= rounds; round++) {
                     for (ChaosNode node : cluster.nodes()) {
                         node.install(place.server(), place.jetStream());
