@@ -34,7 +34,9 @@ class ExpositionTest {
 
     @Test
     void leavesOutWhatTheCallerMayNotSee() {
-        assertThat(text(new Exposition(1, false, false), 0)).doesNotContain("stream", "consumer");
+        assertThat(text(new Exposition(1, false, false), 0))
+                .contains("penstock_account_connections{" + LABELS + "} 3.0\n")
+                .doesNotContain("stream", "consumer");
     }
 
     @Test
