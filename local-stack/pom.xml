@@ -92,10 +92,14 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Driven by the end-to-end tests, in a process of its own. -->
+    <!-- Runs the demo's traffic, and the Java clients of the end-to-end tests. -->
     <dependency>
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -1,6 +1,5 @@
 package io.penstock.localstack.home;
 
-import io.penstock.localstack.service.BrokerNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -150,7 +149,7 @@ public record Ports(
         uses.put("account-service", accountService);
         uses.put("billing", billing);
         for (int i = 0; i < nodes.size(); i++) {
-            String node = BrokerNode.name(i);
+            String node = nodeName(i);
             uses.put("NATS clients of " + node, nodes.get(i).client());
             uses.put("NATS over WebSocket of " + node, nodes.get(i).websocket());
             uses.put("monitoring of " + node, nodes.get(i).monitor());
@@ -174,5 +173,14 @@ public record Ports(
         } catch (IOException e) {
             return false;
         }
+    }
+
+    /** Name of the node at a place. */
+    public static String nodeName(int index) {
+        return "node-" + zone(index);
+    }
+
+    public static char zone(int index) {
+        return (char) ('a' + index);
     }
 }

@@ -1,6 +1,7 @@
 package io.penstock.localstack.service;
 
 import io.penstock.localstack.home.NodePorts;
+import io.penstock.localstack.home.Ports;
 import io.penstock.localstack.home.Region;
 import io.penstock.localstack.home.StackException;
 import io.penstock.localstack.process.Java;
@@ -26,18 +27,9 @@ public final class BrokerNode implements Service {
         this.index = index;
     }
 
-    /** Name of the node at a place. */
-    public static String name(int index) {
-        return "node-" + zone(index);
-    }
-
-    private static char zone(int index) {
-        return (char) ('a' + index);
-    }
-
     @Override
     public String name() {
-        return name(index);
+        return Ports.nodeName(index);
     }
 
     private NodePorts ports() {
@@ -81,7 +73,7 @@ public final class BrokerNode implements Service {
                 watch_operator: true
                 %s""".formatted(
                         name(),
-                        zone(index),
+                        Ports.zone(index),
                         ports().client(),
                         ports().monitor(),
                         ports().websocket(),
