@@ -52,7 +52,7 @@ has_java() {
   for candidate in "${JAVA_HOME:-/none}" "${javac%/bin/javac}" "$TOOLS/conda-openjdk/lib/jvm" /usr/lib/jvm/* /opt/java/* /opt/jdk* \
     "${HOME:-/none}"/.sdkman/candidates/java/* "${HOME:-/none}"/.jdks/* /Library/Java/JavaVirtualMachines/*/Contents/Home; do
     if [ -n "$candidate" ] && [ -x "$candidate/bin/javac" ] && version_at_least 25 "$candidate/bin/java" --version; then
-      export JAVA_HOME=$candidate PENSTOCK_JAVA_OK=1
+      export JAVA_HOME=$candidate PATH=$PATH:$candidate/bin PENSTOCK_JAVA_OK=1
       return 0
     fi
   done
@@ -243,7 +243,7 @@ require() {
 # Prints the tools that a suite needs.
 suite_tools() {
   case $1 in
-    lint) echo node git shellcheck ;;
+    lint) echo java maven node go python git shellcheck ;;
     console) echo node chromium ;;
     provider) echo go terraform ;;
     *) echo java maven node go kill openssl ;;
@@ -287,7 +287,7 @@ prepare_suites() {
   for suite in "$@"; do
     case $suite in
       services) install_stripe_mock ;;
-      provider) install_staticcheck ;;
+      lint | provider) install_staticcheck ;;
       terraform)
         install_staticcheck
         install_old_terraform

@@ -8,7 +8,7 @@ usage() {
   cat <<'TEXT'
 Usage: penstock COMMAND [ARGS]
 
-  up [--home DIR] [--ports default|random] [--nodes 1|3] [--regions 1|2]
+  up [--home DIR] [--ports default|random] [--nodes 1|3] [--regions 1|2] [--demo]
                                              start everything on loopback; prints the URLs
   down [--home DIR]                          stop it; data stays
   status [--home DIR] [--json]               what runs, where its log is
