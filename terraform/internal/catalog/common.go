@@ -146,11 +146,6 @@ func textOf(values kind.Values, name string) string {
 	return value
 }
 
-func refused(a kind.Attr, remedy string) kind.Attr {
-	a.Change, a.Remedy = kind.Refused, remedy
-	return a
-}
-
 // unlimited is the Unset of a count that has no limit by default, unlimitedSize that of a size.
 const (
 	unlimited     = int64(-1)
