@@ -46,7 +46,8 @@ record Route(Method method, JsonNode components) {
             Map.of(200, "OK", 201, "Created", 202, "Accepted", 204, "Done");
 
     String path() {
-        String below = method.getAnnotation(Path.class) instanceof Path path ? path.value() : "";
+        Path path = method.getAnnotation(Path.class);
+        String below = path != null ? path.value() : "";
         return method.getDeclaringClass().getAnnotation(Path.class).value()
                 + below.replaceAll("\\{(\\w+):[^}]*}", "{$1}");
     }
@@ -63,9 +64,8 @@ record Route(Method method, JsonNode components) {
 
     ObjectNode describe() {
         Endpoint endpoint = method.getAnnotation(Endpoint.class);
-        Tag tag = method.getAnnotation(Tag.class) instanceof Tag own
-                ? own
-                : method.getDeclaringClass().getAnnotation(Tag.class);
+        Tag own = method.getAnnotation(Tag.class);
+        Tag tag = own != null ? own : method.getDeclaringClass().getAnnotation(Tag.class);
         checkArgument(tag != null, "%s needs @Tag", method);
         ObjectNode out = object().put("operationId", endpoint.id());
         out.putArray("tags").add(tag.value());
@@ -79,11 +79,13 @@ record Route(Method method, JsonNode components) {
             addBody(out, parameter);
         }
         out.set("responses", responses(parameters.containsKey("query dry_run")));
+        Requires requires = method.getAnnotation(Requires.class);
+        Self self = method.getAnnotation(Self.class);
         if (method.isAnnotationPresent(Public.class)) {
             out.putArray("security");
-        } else if (method.getAnnotation(Requires.class) instanceof Requires requires) {
+        } else if (requires != null) {
             out.put("x-permission", requires.value().code());
-        } else if (!(method.getAnnotation(Self.class) instanceof Self self && self.tokens())) {
+        } else if (self == null || !self.tokens()) {
             out.putArray("security").addObject().putArray("session");
         }
         return method.isAnnotationPresent(Staff.class) ? out.put("x-staff", true) : out;
@@ -93,12 +95,18 @@ record Route(Method method, JsonNode components) {
     private Map<String, JsonNode> parameters(Endpoint endpoint) {
         Map<String, JsonNode> out = new LinkedHashMap<>();
         for (Parameter parameter : method.getParameters()) {
-            if (parameter.getAnnotation(PathParam.class) instanceof PathParam path) {
-                addDeclared(out, "path", path.value(), parameter);
-            } else if (parameter.getAnnotation(QueryParam.class) instanceof QueryParam query) {
-                addDeclared(out, "query", query.value(), parameter);
-            } else if (parameter.getAnnotation(HeaderParam.class) instanceof HeaderParam header) {
-                addDeclared(out, "header", header.value(), parameter);
+            if (parameter.isAnnotationPresent(PathParam.class)) {
+                addDeclared(
+                        out, "path", parameter.getAnnotation(PathParam.class).value(), parameter);
+            } else if (parameter.isAnnotationPresent(QueryParam.class)) {
+                addDeclared(
+                        out, "query", parameter.getAnnotation(QueryParam.class).value(), parameter);
+            } else if (parameter.isAnnotationPresent(HeaderParam.class)) {
+                addDeclared(
+                        out,
+                        "header",
+                        parameter.getAnnotation(HeaderParam.class).value(),
+                        parameter);
             }
         }
         if (method.getReturnType() == Paging.Page.class) {
@@ -152,9 +160,8 @@ record Route(Method method, JsonNode components) {
     private void addBody(ObjectNode out, Parameter parameter) {
         JavaType type = JSON.constructType(parameter.getParameterizedType());
         Doc doc = Schemas.doc(parameter);
-        String media = method.getAnnotation(Consumes.class) instanceof Consumes consumes
-                ? consumes.value()[0]
-                : MediaType.APPLICATION_JSON;
+        Consumes consumes = method.getAnnotation(Consumes.class);
+        String media = consumes != null ? consumes.value()[0] : MediaType.APPLICATION_JSON;
         ObjectNode content = object();
         if (type.hasRawClass(InputStream.class)) {
             content.putObject(MediaType.APPLICATION_OCTET_STREAM).set("schema", binary());

@@ -182,8 +182,8 @@ final class Schemas {
     private static void addConstraints(ObjectNode field, Method accessor) {
         String kind = field.path("type").asText();
         ObjectNode bounds = object();
-        if (accessor.getAnnotation(Size.class) instanceof Size size
-                && Set.of("array", "string").contains(kind)) {
+        Size size = accessor.getAnnotation(Size.class);
+        if (size != null && Set.of("array", "string").contains(kind)) {
             String unit = kind.equals("array") ? "Items" : "Length";
             putBound(bounds, "min" + unit, size.min() == 0 ? Doc.UNSET : size.min());
             putBound(bounds, "max" + unit, size.max() == Integer.MAX_VALUE ? Doc.UNSET : size.max());
@@ -191,10 +191,12 @@ final class Schemas {
         if (accessor.isAnnotationPresent(NotBlank.class) && kind.equals("string")) {
             bounds.putIfAbsent("minLength", IntNode.valueOf(1));
         }
-        if (accessor.getAnnotation(Min.class) instanceof Min min) {
+        Min min = accessor.getAnnotation(Min.class);
+        if (min != null) {
             bounds.put("minimum", min.value());
         }
-        if (accessor.getAnnotation(Max.class) instanceof Max max) {
+        Max max = accessor.getAnnotation(Max.class);
+        if (max != null) {
             bounds.put("maximum", max.value());
         }
         bounds.forEachEntry(field::putIfAbsent);

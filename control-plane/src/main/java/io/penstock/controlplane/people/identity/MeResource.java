@@ -10,7 +10,6 @@ import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.SignIn;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Self;
 import io.penstock.controlplane.tenants.org.Organizations;
 import io.penstock.support.problem.ErrorCode;
@@ -35,7 +34,6 @@ import org.jboss.resteasy.reactive.RestResponse.ResponseBuilder;
 @Produces("application/json")
 @RunOnVirtualThread
 public class MeResource {
-    private final RequestInfo request;
     private final Identities identities;
     private final Organizations organizations;
     private final Bootstraps bootstraps;
@@ -45,7 +43,6 @@ public class MeResource {
     private final SecondFactors factors;
 
     MeResource(
-            RequestInfo request,
             Identities identities,
             Organizations organizations,
             Bootstraps bootstraps,
@@ -53,7 +50,6 @@ public class MeResource {
             Persons persons,
             Sessions sessions,
             SecondFactors factors) {
-        this.request = request;
         this.identities = identities;
         this.organizations = organizations;
         this.bootstraps = bootstraps;

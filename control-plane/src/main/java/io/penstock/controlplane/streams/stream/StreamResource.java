@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.Configs;
-import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.Statuses;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.clients.broker.Views;
@@ -55,7 +54,6 @@ public class StreamResource {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     private final StreamAccess access;
-    private final JetStream jetStream;
     private final StreamSubjects subjects;
     private final Statuses statuses;
     private final Streams streams;
@@ -66,7 +64,6 @@ public class StreamResource {
 
     StreamResource(
             StreamAccess access,
-            JetStream jetStream,
             StreamSubjects subjects,
             Statuses statuses,
             Streams streams,
@@ -75,7 +72,6 @@ public class StreamResource {
             Paging paging,
             Idempotency idempotency) {
         this.access = access;
-        this.jetStream = jetStream;
         this.subjects = subjects;
         this.statuses = statuses;
         this.streams = streams;
