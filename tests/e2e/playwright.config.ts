@@ -23,7 +23,8 @@ export default defineConfig({
   reporter: [['list']],
   use: { ...browser, actionTimeout: 60_000, trace, screenshot: 'only-on-failure', viewport: { width: 1440, height: 900 } },
   projects: [
-    { name: 'journeys', testMatch: /.*\.spec\.ts/ },
+    // Without a GPU, each open page that animates a flow keeps drawing on the processor.
+    { name: 'journeys', testMatch: /.*\.spec\.ts/, use: { reducedMotion: 'reduce' } },
     // Needs a stack with two regions: npm run regions.
     { name: 'regions', testMatch: /.*\.regions\.ts/ },
     { name: 'shots', testMatch: /.*\.shots\.ts/ },

@@ -25,7 +25,8 @@ async function outcome(program: string, args: readonly string[], cwd?: string): 
 
 /** The real nats CLI with a credentials file. */
 export function nats(url: string, creds: string, ...args: string[]): Promise<Outcome> {
-  return outcome('nats', ['--server', url, '--creds', creds, '--timeout', '20s', ...args]);
+  const timeout = args.includes('--timeout') ? [] : ['--timeout', '20s'];
+  return outcome('nats', ['--server', url, '--creds', creds, ...timeout, ...args]);
 }
 
 /** Publishes until it is stored. The identifier lets it be stored once, however often an answer comes too late. */

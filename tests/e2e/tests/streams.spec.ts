@@ -26,7 +26,7 @@ test('a consumer is created, edited, paused, resumed', async ({ owner }) => {
   await page.getByRole('button', { name: 'Pause' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Pause consumer' }).click();
   await expect(page.getByText(/^Paused until/)).toBeVisible();
-  expect((await owner.nats('consumer', 'next', 'JOBS', 'worker', '--wait', '1s', '--raw')).output).not.toContain('job');
+  expect((await owner.nats('consumer', 'next', 'JOBS', 'worker', '--timeout', '3s', '--raw')).output).not.toContain('job');
   await page.getByRole('button', { name: 'Resume' }).click();
   await expect(page.getByRole('button', { name: 'Pause' })).toBeVisible();
   expect(await owner.must('consumer', 'next', 'JOBS', 'worker', '--ack', '--raw')).toContain('job two');
