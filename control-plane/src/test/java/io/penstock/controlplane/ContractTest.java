@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.penstock.support.problem.ErrorCode;
 import io.penstock.controlplane.platform.web.Public;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Self;
 import io.penstock.controlplane.platform.web.Staff;
 import io.penstock.controlplane.testing.Contract;
 import io.penstock.controlplane.testing.QuickProfile;
+import io.penstock.support.problem.ErrorCode;
 import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;

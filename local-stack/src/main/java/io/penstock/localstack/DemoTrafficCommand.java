@@ -24,9 +24,13 @@ final class DemoTrafficCommand implements Callable<Integer> {
         Stack stack = home.startedStack();
         Demo demo = new Demo(stack);
         // The client also uses the connection timeout for JetStream requests.
-        Options options = Options.builder().server(stack.defaultRegion().brokerUrls())
-                .credentialPath(demo.credentials().toString()).connectionName("shop")
-                .connectionTimeout(MAX_REQUEST_TIME).maxReconnects(-1).build();
+        Options options = Options.builder()
+                .server(stack.defaultRegion().brokerUrls())
+                .credentialPath(demo.credentials().toString())
+                .connectionName("shop")
+                .connectionTimeout(MAX_REQUEST_TIME)
+                .maxReconnects(-1)
+                .build();
         Traffic traffic = new Traffic(Nats.connect(options), new Random());
         traffic.start();
         demo.markReady();

@@ -82,7 +82,9 @@ public record StackState(Ports ports, Map<String, Started> services) {
 
     /** The stack's services, followed by the demo while it runs. */
     List<Service> servicesOf(Stack stack) {
-        return Stream.concat(stack.services().stream(), Stream.of(new Demo(stack)).filter(this::runs)).toList();
+        return Stream.concat(
+                        stack.services().stream(), Stream.of(new Demo(stack)).filter(this::runs))
+                .toList();
     }
 
     StackState with(String service, Started started) {

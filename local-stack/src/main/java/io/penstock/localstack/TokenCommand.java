@@ -41,7 +41,8 @@ final class TokenCommand implements Callable<Integer> {
         LocalAccess access = Files.exists(file) ? JSON.readValue(file.toFile(), LocalAccess.class) : null;
         if (access == null || !access.endpoint().equals(stack.consoleUrl()) || !works(access)) {
             try {
-                access = Tenant.signUp(URI.create(stack.consoleUrl()), URI.create(stack.mailUrl()), "terraform", "Terraform")
+                access = Tenant.signUp(
+                                URI.create(stack.consoleUrl()), URI.create(stack.mailUrl()), "terraform", "Terraform")
                         .createToken(stack.secrets().staffLogin());
             } catch (StackException e) {
                 throw new StackException(

@@ -54,7 +54,9 @@ final class UpCommand implements Callable<Integer> {
             description = "Starts this service and those that it needs, and no others.")
     private String only;
 
-    @Option(names = "--demo", description = "Adds a tenant with streams and traffic, and prints its login and credentials file.")
+    @Option(
+            names = "--demo",
+            description = "Adds a tenant with streams and traffic, and prints its login and credentials file.")
     private boolean withDemo;
 
     @Override
@@ -109,7 +111,8 @@ final class UpCommand implements Callable<Integer> {
         System.out.println();
         starter.startTogether(List.of(demo));
         Demo.Login login = demo.login();
-        System.out.printf("""
+        System.out.printf(
+                """
 
                   Demo login   %s  password %s      sign in at %s
                   Credentials  %s

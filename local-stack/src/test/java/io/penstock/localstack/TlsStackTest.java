@@ -13,8 +13,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
-import io.penstock.localstack.access.Tenant;
 import io.penstock.localstack.access.LocalAccess;
+import io.penstock.localstack.access.Tenant;
 import io.penstock.localstack.home.Ports;
 import io.penstock.localstack.process.Detached;
 import io.penstock.localstack.process.ProcessSpec;
@@ -62,7 +62,8 @@ class TlsStackTest {
         secure = new TestingSecureStack(folder);
         secure.start();
         ports = secure.stack.ports();
-        access = Tenant.signUp(URI.create(secure.consoleUrl()), URI.create(secure.stack.mailUrl()), "terraform", "Terraform")
+        access = Tenant.signUp(
+                        URI.create(secure.consoleUrl()), URI.create(secure.stack.mailUrl()), "terraform", "Terraform")
                 .createToken(secure.stack.secrets().staffLogin());
         String project = call(request("/orgs/" + access.organization() + "/projects"))
                 .at("/data/0/id")

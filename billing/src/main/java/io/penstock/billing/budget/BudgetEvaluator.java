@@ -1,8 +1,8 @@
 package io.penstock.billing.budget;
 
 import io.penstock.billing.clock.BillingClock;
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
+import io.penstock.support.sql.Sql;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;

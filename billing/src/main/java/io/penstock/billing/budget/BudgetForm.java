@@ -21,7 +21,8 @@ record BudgetForm(
         budget.name = Texts.requiredLine("name", name, MAX_NAME_LENGTH);
         if (projectId != null
                 && projects.stream().noneMatch(project -> project.id().equals(projectId))) {
-            throw ProblemException.invalid("project_id", "the organisation has no such project; use null for all projects");
+            throw ProblemException.invalid(
+                    "project_id", "the organisation has no such project; use null for all projects");
         }
         budget.projectId = projectId;
         Credits.requireAmount(amount == null ? 0 : amount);

@@ -85,7 +85,8 @@ public class BudgetResource {
 
     @POST
     @Path("/orgs/{org}/budgets")
-    public RestResponse<BudgetView> create(@PathParam("org") String org, @HeaderParam("Idempotency-Key") String key, byte[] body) {
+    public RestResponse<BudgetView> create(
+            @PathParam("org") String org, @HeaderParam("Idempotency-Key") String key, byte[] body) {
         BudgetForm form = bodies.read(body, BudgetForm.class);
         String requestKey = key == null
                 ? null
@@ -99,7 +100,8 @@ public class BudgetResource {
                 }
             }
             if (budgets.size() >= MAX_BUDGETS) {
-                throw ProblemException.conflict("An organisation can have " + MAX_BUDGETS + " budgets. Delete one first.");
+                throw ProblemException.conflict(
+                        "An organisation can have " + MAX_BUDGETS + " budgets. Delete one first.");
             }
             Budget budget = Budget.create(org, customers.get(org).currency, clock.now());
             budget.requestKey = requestKey;
@@ -109,7 +111,9 @@ public class BudgetResource {
                 store.add(budget);
             }));
         });
-        return RestResponse.ResponseBuilder.create(RestResponse.Status.CREATED, view).header("ETag", view.etag()).build();
+        return RestResponse.ResponseBuilder.create(RestResponse.Status.CREATED, view)
+                .header("ETag", view.etag())
+                .build();
     }
 
     @GET

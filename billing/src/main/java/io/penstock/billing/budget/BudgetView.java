@@ -22,7 +22,8 @@ public record BudgetView(
         String warning,
         Instant liftedUntil,
         Instant createdAt,
-        String etag) implements Tagged {
+        String etag)
+        implements Tagged {
     static BudgetView of(Budget budget, Spending spending, String warning) {
         return new BudgetView(
                 budget.id,

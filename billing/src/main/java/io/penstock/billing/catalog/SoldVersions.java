@@ -42,7 +42,8 @@ public class SoldVersions {
                         currency)
                 .orElseThrow();
         if (!sold.terms().equals(terms)) {
-            throw ProblemException.of(ErrorCode.UNAVAILABLE, "The plan " + plan.name() + " is being changed. Try again later.");
+            throw ProblemException.of(
+                    ErrorCode.UNAVAILABLE, "The plan " + plan.name() + " is being changed. Try again later.");
         }
     }
 

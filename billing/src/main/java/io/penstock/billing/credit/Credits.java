@@ -81,7 +81,8 @@ public class Credits {
             String orgId, long amount, String reason, Instant expiresAt, String grantedBy, boolean prepaid) {
         requireAmount(amount);
         if (expiresAt != null && (!expiresAt.isAfter(clock.now()) || expiresAt.isAfter(LATEST_EXPIRY))) {
-            throw ProblemException.invalid("expires_at", "a time in the future, or null for a credit that does not expire");
+            throw ProblemException.invalid(
+                    "expires_at", "a time in the future, or null for a credit that does not expire");
         }
         transactions.lock(orgId);
         Customer customer = customers.get(orgId);

@@ -20,7 +20,8 @@ record BillingProfile(
         String currency,
         boolean currencyFixed,
         boolean complete,
-        String etag) implements Tagged {
+        String etag)
+        implements Tagged {
 
     static BillingProfile of(Customer customer) {
         return new BillingProfile(

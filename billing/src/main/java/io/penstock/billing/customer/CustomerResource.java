@@ -59,7 +59,8 @@ public class CustomerResource {
 
     @PUT
     @Path("/orgs/{org}/billing-profile")
-    public RestResponse<BillingProfile> putProfile(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, byte[] body) {
+    public RestResponse<BillingProfile> putProfile(
+            @PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, byte[] body) {
         ProfileForm form = bodies.read(body, ProfileForm.class);
         BillingProfile profile = transactions.change(org, () -> {
             Customer customer = customers.get(org);

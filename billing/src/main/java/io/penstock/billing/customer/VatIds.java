@@ -56,7 +56,8 @@ final class VatIds {
         boolean european = country == null || BY_PREFIX.containsKey(country);
         boolean vatId = form != null && (prefix.equals(country) || (european && Character.isDigit(compact.charAt(2))));
         if (vatId && !form.afterPrefix().matcher(compact.substring(2)).matches()) {
-            throw ProblemException.invalid("tax_id", "a VAT id that starts with " + prefix + " has the form " + form.example());
+            throw ProblemException.invalid(
+                    "tax_id", "a VAT id that starts with " + prefix + " has the form " + form.example());
         }
     }
 

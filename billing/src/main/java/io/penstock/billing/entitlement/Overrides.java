@@ -52,7 +52,8 @@ public class Overrides {
         }
         Instant expiry = override.expiresAt();
         if (expiry != null && (!expiry.isAfter(clock.now()) || expiry.isAfter(LATEST_EXPIRY))) {
-            throw ProblemException.invalid("expires_at", "a time in the future, or null for an override that does not expire");
+            throw ProblemException.invalid(
+                    "expires_at", "a time in the future, or null for an override that does not expire");
         }
         sql.update("""
                 insert into limit_override values (?, ?, ?, ?, ?) on conflict (org_id, name) do update
@@ -69,7 +70,9 @@ public class Overrides {
 
     private static void requireKnown(String limit) {
         if (!Limits.ALL.contains(limit)) {
-            throw ProblemException.of(ErrorCode.NOT_FOUND, "There is no such limit. The limits are " + String.join(", ", Limits.ALL) + ".");
+            throw ProblemException.of(
+                    ErrorCode.NOT_FOUND,
+                    "There is no such limit. The limits are " + String.join(", ", Limits.ALL) + ".");
         }
     }
 }

@@ -2,11 +2,11 @@ package io.penstock.billing.metering;
 
 import io.penstock.billing.metering.Owners.Owner;
 import io.penstock.billing.money.BillingPeriod;
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.usage.Usage;
 import io.penstock.billing.usage.UsageColumns;
 import io.penstock.billing.usage.UsageWriter;
 import io.penstock.billing.usage.UsageWriter.Bucket;
+import io.penstock.support.sql.Sql;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

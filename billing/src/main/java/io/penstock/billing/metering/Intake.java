@@ -3,11 +3,11 @@ package io.penstock.billing.metering;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.penstock.billing.clock.BillingClock;
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.usage.Usage;
 import io.penstock.billing.usage.UsageColumns;
 import io.penstock.billing.usage.UsageWriter;
+import io.penstock.support.sql.Sql;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.sql.SQLException;

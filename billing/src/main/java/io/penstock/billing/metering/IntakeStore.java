@@ -1,8 +1,8 @@
 package io.penstock.billing.metering;
 
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.usage.UsageColumns;
 import io.penstock.billing.usage.UsageColumns.Arguments;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
 import java.time.Instant;

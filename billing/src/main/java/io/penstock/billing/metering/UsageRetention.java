@@ -2,8 +2,8 @@ package io.penstock.billing.metering;
 
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.money.BillingPeriod;
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
+import io.penstock.support.sql.Sql;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;

@@ -83,7 +83,8 @@ class Cards {
             return entry.url();
         } catch (ProviderException failed) {
             LOG.warnf("no card entry for %s: %s", orgId, failed.getMessage());
-            throw ProblemException.of(ErrorCode.UNAVAILABLE, "The card provider is not available at the moment. Try again.");
+            throw ProblemException.of(
+                    ErrorCode.UNAVAILABLE, "The card provider is not available at the moment. Try again.");
         }
     }
 

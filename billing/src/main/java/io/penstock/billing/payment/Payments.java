@@ -242,7 +242,8 @@ public class Payments {
     private CardHolder usableCard(String orgId, String currency) {
         providers.requireCardsIn(currency);
         CardHolder card = card(orgId)
-                .orElseThrow(() -> ProblemException.conflict("There is no card on file. Enter one, or pay by bank transfer."));
+                .orElseThrow(() ->
+                        ProblemException.conflict("There is no card on file. Enter one, or pay by bank transfer."));
         if (card.blocked) {
             throw refused(PaymentMails.NEEDS_NEW_CARD);
         }

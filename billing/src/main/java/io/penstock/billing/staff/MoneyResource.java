@@ -63,9 +63,18 @@ public class MoneyResource {
                     "credit",
                     key,
                     () -> form.prepaid()
-                            ? credits.prepay(org, form.amount(), form.reason(), caller.get().subject())
+                            ? credits.prepay(
+                                            org,
+                                            form.amount(),
+                                            form.reason(),
+                                            caller.get().subject())
                                     .id()
-                            : credits.grant(org, form.amount(), form.reason(), form.expiresAt(), caller.get().subject())
+                            : credits.grant(
+                                            org,
+                                            form.amount(),
+                                            form.reason(),
+                                            form.expiresAt(),
+                                            caller.get().subject())
                                     .id());
             return credits.view(org, id);
         });
@@ -75,7 +84,8 @@ public class MoneyResource {
     @Path("/staff/tenants/{org}/credits/{id}/actions/approve")
     public CreditView approveCredit(@PathParam("org") String org, @PathParam("id") String id, byte[] body) {
         bodies.read(body, StaffForms.Empty.class);
-        return transactions.change(org, () -> credits.approve(org, id, caller.get().subject()));
+        return transactions.change(
+                org, () -> credits.approve(org, id, caller.get().subject()));
     }
 
     @POST

@@ -1,8 +1,8 @@
 package io.penstock.billing.subscription;
 
 import io.penstock.billing.rating.Accrual;
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.store.Transactions;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 
 /** Records what an organisation's standing means for its charges. Rating reads the history. */

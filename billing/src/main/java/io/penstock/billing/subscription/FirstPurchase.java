@@ -84,7 +84,8 @@ class FirstPurchase {
                 .anyMatch(phase -> phase.plan().priced())) {
             return Optional.empty();
         }
-        return Optional.of(ProblemException.conflict("Your first paid plan needs approval. Ask support to put organisation "
-                + customer.orgId + " on the " + target.name() + " plan."));
+        return Optional.of(
+                ProblemException.conflict("Your first paid plan needs approval. Ask support to put organisation "
+                        + customer.orgId + " on the " + target.name() + " plan."));
     }
 }

@@ -91,9 +91,9 @@ public class PlanChanges {
                 "Upgrade to " + first.target().name());
         if (charge instanceof UpfrontCharge.NeedsAuthentication(String url)) {
             throw ProblemException.of(
-                    ErrorCode.PAYMENT_FAILED,
-                    "Your bank asks you to authenticate the payment. Do that from the console's Plan page, then choose"
-                            + " the plan again. The card is charged only once.")
+                            ErrorCode.PAYMENT_FAILED,
+                            "Your bank asks you to authenticate the payment. Do that from the console's Plan page, then choose"
+                                    + " the plan again. The card is charged only once.")
                     .param("authentication_url", url);
         }
         if (charge instanceof UpfrontCharge.Refused refused) {
@@ -102,7 +102,8 @@ public class PlanChanges {
         transactions.change(orgId, () -> {
             Quote quote = accepted(orgId, planKey, ifMatch, now);
             if (quote.action() != Quote.Action.KEEP && quote.dueNow() != first.dueNow()) {
-                throw ProblemException.conflict("The price changed during the upgrade. Look at the preview and try again.");
+                throw ProblemException.conflict(
+                        "The price changed during the upgrade. Look at the preview and try again.");
             }
             Optional<String> invoiceId = apply(orgId, quote, now);
             if (charge instanceof UpfrontCharge.Paid paid && invoiceId.isPresent()) {

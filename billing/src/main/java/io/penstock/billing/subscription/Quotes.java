@@ -157,9 +157,10 @@ class Quotes {
 
     private static ProblemException infeasible(PlanVersion target, List<Excess> excess) {
         return ProblemException.of(
-                ErrorCode.PLAN_NOT_FEASIBLE,
-                "The organisation is over these limits of the " + target.name() + " plan: " + Excess.describe(excess)
-                        + ". Remove what you do not need (a stream counts with its max_bytes), then try again.")
+                        ErrorCode.PLAN_NOT_FEASIBLE,
+                        "The organisation is over these limits of the " + target.name() + " plan: "
+                                + Excess.describe(excess)
+                                + ". Remove what you do not need (a stream counts with its max_bytes), then try again.")
                 .param("excess", excess);
     }
 }

@@ -57,7 +57,8 @@ public class SubscriptionResource {
             Instant trialEndsAt,
             Upcoming scheduled,
             Object standing,
-            String etag) implements Tagged {}
+            String etag)
+            implements Tagged {}
 
     record Upcoming(String plan, int version, String name, Instant effectiveAt, List<Excess> excess) {}
 

@@ -1,8 +1,8 @@
 package io.penstock.billing.usage;
 
 import io.penstock.billing.clock.BillingClock;
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.usage.UsageColumns.Arguments;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

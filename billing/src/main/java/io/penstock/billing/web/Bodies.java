@@ -37,8 +37,8 @@ public class Bodies {
             throw ProblemException.of(ErrorCode.INVALID_REQUEST, "The body must be a JSON object.");
         }
         List<InvalidParameter> errors = validator.validate(value).stream()
-                .map(violation ->
-                        new InvalidParameter(jsonName(violation.getPropertyPath().toString()), "value", violation.getMessage(), "body"))
+                .map(violation -> new InvalidParameter(
+                        jsonName(violation.getPropertyPath().toString()), "value", violation.getMessage(), "body"))
                 .sorted(Comparator.comparing(InvalidParameter::field))
                 .toList();
         if (!errors.isEmpty()) {
@@ -61,7 +61,11 @@ public class Bodies {
             }
             boolean integer = wrong instanceof MismatchedInputException input
                     && (input.getTargetType() == Long.class || input.getTargetType() == long.class);
-            throw ProblemException.invalidField(ErrorCode.INVALID_REQUEST, ApiJson.field(wrong), "type", integer ? "a whole number is needed" : "the value is not allowed");
+            throw ProblemException.invalidField(
+                    ErrorCode.INVALID_REQUEST,
+                    ApiJson.field(wrong),
+                    "type",
+                    integer ? "a whole number is needed" : "the value is not allowed");
         } catch (IOException syntax) {
             throw ProblemException.of(ErrorCode.INVALID_REQUEST, "The body is not valid JSON.");
         }

@@ -51,7 +51,8 @@ class ProblemMappers {
             }
             if (cause instanceof SQLException sql && isTransient(sql.getSQLState())) {
                 LOG.warnf("the database is not available: %s", sql.toString());
-                return problem(ProblemException.of(ErrorCode.UNAVAILABLE, "Billing is not available at the moment. Try again."));
+                return problem(ProblemException.of(
+                        ErrorCode.UNAVAILABLE, "Billing is not available at the moment. Try again."));
             }
         }
         LOG.error("a request failed", failure);

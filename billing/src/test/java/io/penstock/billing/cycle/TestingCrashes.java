@@ -2,8 +2,8 @@ package io.penstock.billing.cycle;
 
 import io.agroal.api.AgroalDataSource;
 import io.penstock.billing.invoice.InvoiceIssued;
-import io.penstock.support.sql.Sql;
 import io.penstock.billing.testing.Database;
+import io.penstock.support.sql.Sql;
 import jakarta.enterprise.event.Observes;
 import jakarta.enterprise.event.TransactionPhase;
 import jakarta.inject.Singleton;

@@ -59,7 +59,11 @@ final class CatchUpCommand implements Callable<Integer> {
             description = "The cases to run. Default: ${DEFAULT-VALUE}.")
     private List<Case> cases;
 
-    @Option(names = "--sides", split = ",", defaultValue = "ours,reference", description = "The servers to measure. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--sides",
+            split = ",",
+            defaultValue = "ours,reference",
+            description = "The servers to measure. Default: ${DEFAULT-VALUE}.")
     private List<Side> sides;
 
     @Option(

@@ -17,8 +17,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "cluster",
         mixinStandardHelpOptions = true,
-        description =
-                "R3 on three nodes: publish sync and 500 in flight on one stream and on thirty, consume,"
+        description = "R3 on three nodes: publish sync and 500 in flight on one stream and on thirty, consume,"
                 + " fetch, KV. Both servers first sync every write (fsync), then only at intervals (async)."
                 + " Clients of one stream connect to its leader.")
 final class ClusterCommand implements Callable<Integer> {

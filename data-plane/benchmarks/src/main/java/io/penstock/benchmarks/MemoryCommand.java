@@ -57,7 +57,10 @@ final class MemoryCommand implements Callable<Integer> {
             description = "Node counts for the cases that grow until refused. Default: 1,3.")
     private List<Integer> sizes;
 
-    @Option(names = "--jetstream", defaultValue = "", description = "Extra settings for the jetstream block, such as 'loops: 2'.")
+    @Option(
+            names = "--jetstream",
+            defaultValue = "",
+            description = "Extra settings for the jetstream block, such as 'loops: 2'.")
     private String jetStream;
 
     @Override

@@ -49,7 +49,10 @@ final class NeighboursCommand implements Callable<Integer> {
             description = "The account's rate limits in the limited cases. Default: ${DEFAULT-VALUE}.")
     private String rateLimits;
 
-    @Option(names = "--jetstream", defaultValue = "", description = "Extra settings for our jetstream block, such as 'loops: 2'.")
+    @Option(
+            names = "--jetstream",
+            defaultValue = "",
+            description = "Extra settings for our jetstream block, such as 'loops: 2'.")
     private String jetStream;
 
     private final Map<String, Map<Side, List<Round>>> rounds = new LinkedHashMap<>();

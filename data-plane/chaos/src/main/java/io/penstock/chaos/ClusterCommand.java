@@ -25,8 +25,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "cluster",
         mixinStandardHelpOptions = true,
-        description =
-                "Workloads under faults on three nodes with networks and disks of their own. Needs root."
+        description = "Workloads under faults on three nodes with networks and disks of their own. Needs root."
                 + " Exits with 1 when an invariant was violated, a node crashed, a fault had no observed effect"
                 + " or the cluster did not recover. Long pauses in service are reported but do not fail a run.")
 final class ClusterCommand implements Callable<Integer> {

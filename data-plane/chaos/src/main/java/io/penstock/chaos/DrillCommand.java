@@ -26,8 +26,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "drill",
         mixinStandardHelpOptions = true,
-        description =
-                "Kills two of three nodes and checks that nothing is acknowledged. Restarts one, measures the"
+        description = "Kills two of three nodes and checks that nothing is acknowledged. Restarts one, measures the"
                 + " time until there is a leader and a publish is acknowledged, then restarts the other. Needs"
                 + " root.")
 final class DrillCommand implements Callable<Integer> {

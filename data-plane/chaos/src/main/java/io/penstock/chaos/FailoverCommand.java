@@ -25,8 +25,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "failover",
         mixinStandardHelpOptions = true,
-        description =
-                "Longest gap between acknowledgements of synchronous publishers when the stream's leader is"
+        description = "Longest gap between acknowledgements of synchronous publishers when the stream's leader is"
                 + " killed, and when its host is cut off. Exits with 1 when an invariant was violated, with 3"
                 + " when an aim for the gap was missed. Needs root.")
 final class FailoverCommand implements Callable<Integer> {

@@ -14,9 +14,8 @@ public final class Place {
     @Option(
             names = "--jetstream",
             defaultValue = "",
-            description =
-                    "Extra settings for the jetstream block, for instance \"sync_interval: always\". Our server"
-                + " gets loops: 3 unless this sets it.")
+            description = "Extra settings for the jetstream block, for instance \"sync_interval: always\". Our server"
+                    + " gets loops: 3 unless this sets it.")
     private String jetStream;
 
     @Option(names = "--work", description = "Folder of disks and logs. Default: a new one in the temporary folder.")

@@ -21,8 +21,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "rolling",
         mixinStandardHelpOptions = true,
-        description =
-                "Restarts the three nodes one after the other while clients publish, consume and send"
+        description = "Restarts the three nodes one after the other while clients publish, consume and send"
                 + " requests. Each client is given one node's address. The next node restarts when all are"
                 + " healthy and all replicas current. Exits with 1 when an operation failed after its attempts,"
                 + " or something acknowledged was lost or redelivered. Needs root.")

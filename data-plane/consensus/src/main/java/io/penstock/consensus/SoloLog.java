@@ -103,7 +103,8 @@ public final class SoloLog implements ReplicatedLog {
         replay(appliedIndex);
         if (group.lastIndex() < floorIndex) {
             LOG.warn(
-                    "the journal ends at entry {} but checkpoints contain entry {}: it was lost or moved away; recovering" + " from the checkpoints",
+                    "the journal ends at entry {} but checkpoints contain entry {}: it was lost or moved away; recovering"
+                            + " from the checkpoints",
                     group.lastIndex(),
                     floorIndex);
             group.reset(floorIndex + 1);

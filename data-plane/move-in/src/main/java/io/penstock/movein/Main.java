@@ -89,7 +89,7 @@ public final class Main implements Callable<Integer> {
             paramLabel = "FOLDER",
             defaultValue = ".",
             description = "Where move-in.conf is written when the command cannot include it. Default: the current"
-                + " folder.")
+                    + " folder.")
     private Path folder;
 
     @Option(

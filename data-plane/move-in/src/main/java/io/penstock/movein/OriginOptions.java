@@ -27,13 +27,19 @@ final class OriginOptions {
     @Option(names = "--from-user", paramLabel = "NAME", description = "The user name at the origin.")
     private String user;
 
-    @Option(names = "--from-password", paramLabel = "TEXT", description = "The password of --from-user, or set MOVE_IN_PASSWORD.")
+    @Option(
+            names = "--from-password",
+            paramLabel = "TEXT",
+            description = "The password of --from-user, or set MOVE_IN_PASSWORD.")
     private String password = System.getenv("MOVE_IN_PASSWORD");
 
     @Option(names = "--from-token", paramLabel = "TEXT", description = "A token, or set MOVE_IN_TOKEN.")
     private String token = System.getenv("MOVE_IN_TOKEN");
 
-    @Option(names = "--from-ca", paramLabel = "FILE", description = "The CA file that verifies the origin's certificate.")
+    @Option(
+            names = "--from-ca",
+            paramLabel = "FILE",
+            description = "The CA file that verifies the origin's certificate.")
     private Path ca;
 
     @Option(names = "--from-cert", paramLabel = "FILE", description = "A client certificate.")

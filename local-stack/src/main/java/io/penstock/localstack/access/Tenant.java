@@ -69,9 +69,12 @@ public final class Tenant {
         String organization = me.at("/organizations/0/id").asText();
         assignUnlimitedPlan(organization, staffPassword);
         String org = "/v1/orgs/" + organization;
-        String account = post(org + "/service-accounts", Map.of("name", "terraform")).get("id").asText();
+        String account = post(org + "/service-accounts", Map.of("name", "terraform"))
+                .get("id")
+                .asText();
         post(org + "/role-assignments", Map.of("principal_id", account, "role", "owner"));
-        JsonNode made = post("/v1/service-accounts/" + account + "/tokens", Map.of("name", "local", "scopes", List.of("*")));
+        JsonNode made =
+                post("/v1/service-accounts/" + account + "/tokens", Map.of("name", "local", "scopes", List.of("*")));
         return new LocalAccess(origin.toString(), made.get("secret").asText(), organization, email, password);
     }
 

@@ -39,22 +39,37 @@ final class Shop {
         addConsumer("PAYMENTS", withDeadLetters("PAYMENTS", "ledger"));
         addConsumer("EMAILS", withDeadLetters("EMAILS", "mailer"));
         // This consumer has no max_deliver, so that the advisor has something to find.
-        addConsumer("ORDERS", ConsumerConfiguration.builder().durable("invoicing").filterSubject("orders.*.paid")
-                .maxAckPending(20).ackWait(Duration.ofHours(1)).build());
+        addConsumer(
+                "ORDERS",
+                ConsumerConfiguration.builder()
+                        .durable("invoicing")
+                        .filterSubject("orders.*.paid")
+                        .maxAckPending(20)
+                        .ackWait(Duration.ofHours(1))
+                        .build());
         addBuckets();
     }
 
     private void addStream(String name, String subjects, String description, RetentionPolicy retention)
             throws IOException, JetStreamApiException {
         if (!management.getStreamNames().contains(name)) {
-            management.addStream(StreamConfiguration.builder().name(name).subjects(subjects).description(description)
-                    .retentionPolicy(retention).maxBytes(MAX_STREAM_BYTES).maxAge(MAX_MESSAGE_AGE).build());
+            management.addStream(StreamConfiguration.builder()
+                    .name(name)
+                    .subjects(subjects)
+                    .description(description)
+                    .retentionPolicy(retention)
+                    .maxBytes(MAX_STREAM_BYTES)
+                    .maxAge(MAX_MESSAGE_AGE)
+                    .build());
         }
     }
 
     private static ConsumerConfiguration withDeadLetters(String stream, String name) {
-        return ConsumerConfiguration.builder().durable(name).maxDeliver(3)
-                .metadata(Map.of("penstock.dead_letter_subject", "dead." + stream + "." + name)).build();
+        return ConsumerConfiguration.builder()
+                .durable(name)
+                .maxDeliver(3)
+                .metadata(Map.of("penstock.dead_letter_subject", "dead." + stream + "." + name))
+                .build();
     }
 
     private void addConsumer(String stream, ConsumerConfiguration consumer) throws IOException, JetStreamApiException {
@@ -65,17 +80,26 @@ final class Shop {
 
     private void addBuckets() throws IOException, JetStreamApiException, NoSuchAlgorithmException {
         if (!connection.keyValueManagement().getBucketNames().contains("settings")) {
-            connection.keyValueManagement().create(KeyValueConfiguration.builder().name("settings").maxHistoryPerKey(5)
-                    .maxBucketSize(MAX_BUCKET_BYTES).build());
+            connection
+                    .keyValueManagement()
+                    .create(KeyValueConfiguration.builder()
+                            .name("settings")
+                            .maxHistoryPerKey(5)
+                            .maxBucketSize(MAX_BUCKET_BYTES)
+                            .build());
             KeyValue settings = connection.keyValue("settings");
             settings.put("tax.de", "0.19");
             settings.put("tax.fr", "0.20");
             settings.put("shipping.free_from", "50");
         }
         if (!connection.objectStoreManagement().getBucketNames().contains("templates")) {
-            connection.objectStoreManagement().create(
-                    ObjectStoreConfiguration.builder("templates").maxBucketSize(MAX_BUCKET_BYTES).build());
-            connection.objectStore("templates")
+            connection
+                    .objectStoreManagement()
+                    .create(ObjectStoreConfiguration.builder("templates")
+                            .maxBucketSize(MAX_BUCKET_BYTES)
+                            .build());
+            connection
+                    .objectStore("templates")
                     .put("receipt.txt", "Thank you for your order {{order}}.\n".getBytes(StandardCharsets.UTF_8));
         }
     }

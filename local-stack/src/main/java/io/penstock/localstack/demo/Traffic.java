@@ -42,15 +42,22 @@ public final class Traffic {
         connection.getConsumerContext("EMAILS", "mailer").consume(Traffic::sendReceipt);
         // This worker never acknowledges, so that the console has a stuck consumer to show.
         connection.getConsumerContext("ORDERS", "invoicing").consume(_ -> {});
-        firstOrder = 10_000 + connection.jetStreamManagement().getStreamInfo("ORDERS").getStreamState().getLastSequence();
+        firstOrder = 10_000
+                + connection
+                        .jetStreamManagement()
+                        .getStreamInfo("ORDERS")
+                        .getStreamState()
+                        .getLastSequence();
         placeOrder();
     }
 
     /** Places about four orders a second. It survives failures, because the user may kill nodes or delete streams. */
     public void run() {
         long began = System.nanoTime();
-        while (System.nanoTime() - began < MAX_RUN_TIME.toNanos() && connection.getStatus() != Connection.Status.CLOSED) {
-            LockSupport.parkNanos(Duration.ofMillis(random.nextInt(MAX_PAUSE_MILLIS)).toNanos());
+        while (System.nanoTime() - began < MAX_RUN_TIME.toNanos()
+                && connection.getStatus() != Connection.Status.CLOSED) {
+            LockSupport.parkNanos(
+                    Duration.ofMillis(random.nextInt(MAX_PAUSE_MILLIS)).toNanos());
             try {
                 placeOrder();
             } catch (IOException | JetStreamApiException e) {
@@ -63,13 +70,17 @@ public final class Traffic {
         long number = firstOrder + orders;
         boolean badAddress = orders++ % ORDERS_PER_BAD_ADDRESS == 0;
         int quantity = random.nextInt(1, 5);
-        Order order = new Order(number, quantity * random.nextInt(12, 130), pick(PRODUCTS), quantity,
-                "c" + random.nextInt(1000, 5000));
+        Order order = new Order(
+                number, quantity * random.nextInt(12, 130), pick(PRODUCTS), quantity, "c" + random.nextInt(1000, 5000));
         String market = pick(MARKETS);
         publish("orders." + market + ".new", order);
-        publish("payments." + pick(List.of("card", "card", "transfer")), Map.of("order", number, "amount", order.total()));
+        publish(
+                "payments." + pick(List.of("card", "card", "transfer")),
+                Map.of("order", number, "amount", order.total()));
         publish("orders." + market + ".paid", order);
-        publish("emails.receipt", Map.of("order", number, "to", order.customer() + (badAddress ? ".example.com" : "@example.com")));
+        publish(
+                "emails.receipt",
+                Map.of("order", number, "to", order.customer() + (badAddress ? ".example.com" : "@example.com")));
     }
 
     private String pick(List<String> values) {

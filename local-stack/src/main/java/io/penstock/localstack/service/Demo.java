@@ -48,15 +48,24 @@ public final class Demo implements Service {
         Tenant tenant = Tenant.signUp(URI.create(stack.consoleUrl()), URI.create(stack.mailUrl()), "demo", "Demo Shop");
         JsonNode issued = tenant.post("/v1/accounts/" + tenant.account() + "/credentials", Map.of("name", "shop"));
         StackHome.writePrivate(credentials(), issued.get("creds").asText());
-        StackHome.writePrivate(loginFile(), JSON.writeValueAsString(new Login(tenant.email(), tenant.password(), tenant.account())));
+        StackHome.writePrivate(
+                loginFile(), JSON.writeValueAsString(new Login(tenant.email(), tenant.password(), tenant.account())));
     }
 
     @Override
     public ProcessSpec process() {
         return new ProcessSpec(
-                List.of(Java.executable(), "-Xmx64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-                        "-Dpenstock.root=" + stack.root(), "-jar", stack.programs().localStack().toString(),
-                        "demo-traffic", "--home", stack.home().root().toString()),
+                List.of(
+                        Java.executable(),
+                        "-Xmx64m",
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-Dpenstock.root=" + stack.root(),
+                        "-jar",
+                        stack.programs().localStack().toString(),
+                        "demo-traffic",
+                        "--home",
+                        stack.home().root().toString()),
                 stack.home().data(name()),
                 Map.of());
     }

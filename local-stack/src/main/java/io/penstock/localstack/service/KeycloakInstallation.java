@@ -67,9 +67,11 @@ final class KeycloakInstallation {
 
     /** Builds Keycloak once for all homes of a checkout. A file lock makes stacks that start together wait for it. */
     private Path sharedBuild() throws IOException {
-        String name = distribution().getFileName() + "-" + Integer.toHexString(buildOptions().hashCode());
+        String name = distribution().getFileName() + "-"
+                + Integer.toHexString(buildOptions().hashCode());
         Path built = programs.keycloak().resolveSibling(name);
-        try (FileChannel lock = FileChannel.open(built.resolveSibling(name + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        try (FileChannel lock = FileChannel.open(
+                built.resolveSibling(name + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             lock.lock();
             if (!Files.exists(built.resolve(".built"))) {
                 Folders.remove(built);

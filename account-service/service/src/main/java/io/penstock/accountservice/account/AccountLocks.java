@@ -30,7 +30,9 @@ public final class AccountLocks {
     static void requireAlive(AccountEntity account) {
         if (account.state == AccountState.DELETING || account.state == AccountState.DELETED) {
             throw ProblemException.of(
-                    409, "account_deleted", "account " + account.accountId + " is deleted and its id is not used again");
+                    409,
+                    "account_deleted",
+                    "account " + account.accountId + " is deleted and its id is not used again");
         }
     }
 }

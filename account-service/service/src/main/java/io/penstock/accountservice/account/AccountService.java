@@ -91,7 +91,9 @@ public class AccountService {
         AccountLocks.requireAlive(account);
         if (spec.generation() < account.generation) {
             throw ProblemException.of(
-                    409, "version_mismatch", "generation " + spec.generation() + " is older than " + account.generation);
+                    409,
+                    "version_mismatch",
+                    "generation " + spec.generation() + " is older than " + account.generation);
         }
         // As records, so that a field this version adds does not make an old wish another one.
         boolean same = spec.equals(specs.of(account));

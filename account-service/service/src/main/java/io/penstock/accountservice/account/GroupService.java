@@ -174,8 +174,8 @@ public class GroupService {
     public GroupEntity visible(String accountId, String groupId) {
         return groups.ofAccount(accountId, groupId)
                 .filter(group -> !group.internal)
-                .orElseThrow(() ->
-                        ProblemException.of(ErrorCode.NOT_FOUND, "account " + accountId + " has no signing-key group " + groupId));
+                .orElseThrow(() -> ProblemException.of(
+                        ErrorCode.NOT_FOUND, "account " + accountId + " has no signing-key group " + groupId));
     }
 
     /** A problem unless the group issues users. */

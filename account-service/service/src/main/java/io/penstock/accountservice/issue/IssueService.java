@@ -118,7 +118,8 @@ public class IssueService {
         if (!earlier.accountId.equals(accountId)) {
             throw ProblemException.of(409, "issuance_id_taken", "the issuance id is taken");
         }
-        throw ProblemException.of(ErrorCode.SECRET_ALREADY_DELIVERED, "issuance " + issuanceId + " was delivered before")
+        throw ProblemException.of(
+                        ErrorCode.SECRET_ALREADY_DELIVERED, "issuance " + issuanceId + " was delivered before")
                 .param("issuance_id", earlier.issuanceId)
                 .param("user_public_key", earlier.userPublicKey)
                 .param("jti", earlier.jti)

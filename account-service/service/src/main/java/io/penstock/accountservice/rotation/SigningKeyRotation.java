@@ -142,7 +142,9 @@ public class SigningKeyRotation {
             long left = accountsLeft();
             if (left > 0 && !force) {
                 throw ProblemException.of(
-                        409, "accounts_left", "the nodes have not confirmed " + left + " accounts under the active key");
+                        409,
+                        "accounts_left",
+                        "the nodes have not confirmed " + left + " accounts under the active key");
             }
             operatorKeys.replace(operator.previousSigningKey);
             String standby = previousKey();

@@ -92,7 +92,8 @@ public class WrappingKeyRotation {
         for (Replicas.Replica replica : replicas.alive()) {
             if (!replica.wrappingKeys().getFirst().equals(preferred)) {
                 throw ProblemException.of(
-                        409, "replicas_differ",
+                        409,
+                        "replicas_differ",
                         "the replica %s prefers the wrapping key %s, and this one %s: give all the same keys"
                                 .formatted(
                                         replica.host(), replica.wrappingKeys().getFirst(), preferred));

@@ -7,9 +7,9 @@ import io.penstock.controlplane.clients.accountservice.AccountServiceApi.Credent
 import io.penstock.controlplane.clients.accountservice.AccountServiceApi.LedgerPage;
 import io.penstock.controlplane.clients.accountservice.AccountServiceApi.RevokeRequest;
 import io.penstock.controlplane.clients.accountservice.AccountServiceApi.Rotation;
+import io.penstock.statement.StatementSecret;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
-import io.penstock.statement.StatementSecret;
 import io.penstock.support.tls.OutgoingTls;
 import io.quarkus.rest.client.reactive.QuarkusRestClientBuilder;
 import io.smallrye.mutiny.Uni;

@@ -52,15 +52,20 @@ public final class Configs {
 
     private static Kind kind(JsonNode document, JsonNode schema) {
         if (schema.has("$ref")) {
-            return kind(document, document.requiredAt(schema.get("$ref").asText().substring(1)));
+            return kind(
+                    document, document.requiredAt(schema.get("$ref").asText().substring(1)));
         }
         return switch (schema.path("type").asText()) {
             case "boolean" -> new Kind.Flag();
-            case "integer" -> new Kind.Whole(schema.path(schema.has("minimum") ? "minimum" : "x-minimum").asLong());
+            case "integer" ->
+                new Kind.Whole(schema.path(schema.has("minimum") ? "minimum" : "x-minimum")
+                        .asLong());
             case "string" -> textKind(schema);
             case "array" -> new Kind.Many(kind(document, schema.required("items")));
             case "object" ->
-                schema.has("properties") ? new Kind.Group(new ConfigCodec(fields(document, schema))) : new Kind.TextMap();
+                schema.has("properties")
+                        ? new Kind.Group(new ConfigCodec(fields(document, schema)))
+                        : new Kind.TextMap();
             default -> throw new IllegalStateException("a configuration field has an unsupported type: " + schema);
         };
     }
@@ -70,7 +75,9 @@ public final class Configs {
             case "duration-go" -> new Kind.Span();
             case "uint64" -> new Kind.Sequence();
             case "date-time" -> new Kind.Time();
-            default -> new Kind.Text(schema.path("enum").valueStream().map(JsonNode::asText).toList());
+            default ->
+                new Kind.Text(
+                        schema.path("enum").valueStream().map(JsonNode::asText).toList());
         };
     }
 }

@@ -1,6 +1,5 @@
 package io.penstock.controlplane.clients.broker;
 
-import io.penstock.support.nats.QuietErrors;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nats.client.Connection;
@@ -13,9 +12,10 @@ import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.accountservice.AccountService.ManagementCredential;
 import io.penstock.controlplane.clients.broker.Broker.Node;
 import io.penstock.controlplane.clients.region.BrokerAddresses;
+import io.penstock.controlplane.platform.web.Ids;
+import io.penstock.support.nats.QuietErrors;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
-import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.support.tls.OutgoingTls;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.annotation.PreDestroy;
@@ -65,7 +65,6 @@ public class NatsBroker implements Broker {
 
     private final AccountService accountService;
     private final Ids ids;
-    private final Clock clock;
     private final BrokerAddresses addresses;
     private final OutgoingTls tls;
     private final FirstSync firstSync;
@@ -92,7 +91,6 @@ public class NatsBroker implements Broker {
             FirstSync firstSync) {
         this.accountService = accountService;
         this.ids = ids;
-        this.clock = clock;
         this.addresses = addresses;
         this.tls = tls;
         this.firstSync = firstSync;
@@ -100,7 +98,7 @@ public class NatsBroker implements Broker {
                 this::credential,
                 (account, credential) -> connect(account, credential, new Options.Builder()),
                 threads,
-                clock::instant);
+                clock);
     }
 
     private static ScheduledExecutorService timers() {

@@ -1,9 +1,9 @@
 package io.penstock.controlplane.clients.region;
 
 import io.penstock.controlplane.clients.accountservice.AccountService;
+import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
-import io.penstock.controlplane.platform.web.Ids;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;

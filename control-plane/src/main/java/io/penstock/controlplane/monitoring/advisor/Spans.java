@@ -1,8 +1,8 @@
 package io.penstock.controlplane.monitoring.advisor;
 
+import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
-import io.penstock.controlplane.platform.web.Durations;
 import java.time.Duration;
 
 /** Reads a duration field of a body. */

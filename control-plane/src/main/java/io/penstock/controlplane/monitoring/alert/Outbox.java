@@ -2,10 +2,10 @@ package io.penstock.controlplane.monitoring.alert;
 
 import io.penstock.controlplane.monitoring.advisor.StoredJson;
 import io.penstock.controlplane.platform.mail.Mails;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.tenants.account.AccountEntity;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.monitoring.history;
 
 import io.penstock.controlplane.commerce.billingapi.Times;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.web.Durations;
+import io.penstock.support.problem.ProblemException;
 import java.time.Duration;
 import java.time.Instant;
 

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.monitoring.summary;
 
 import io.penstock.controlplane.activity.sample.StreamSummary;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.streams.stream.StreamKind;
+import io.penstock.support.problem.ProblemException;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;

@@ -2,8 +2,6 @@ package io.penstock.controlplane.people.gate;
 
 import io.penstock.controlplane.people.identity.Csrf;
 import io.penstock.controlplane.people.identity.Identities;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.SignIn;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
@@ -15,6 +13,8 @@ import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Self;
 import io.penstock.controlplane.platform.web.Staff;
 import io.penstock.controlplane.tenants.access.BearerTokens;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import java.lang.reflect.Method;

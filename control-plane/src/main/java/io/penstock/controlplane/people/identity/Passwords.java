@@ -1,9 +1,9 @@
 package io.penstock.controlplane.people.identity;
 
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.web.Background;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.inject.Singleton;
 
 /** Checks and changes the password of a person who is signed in. */

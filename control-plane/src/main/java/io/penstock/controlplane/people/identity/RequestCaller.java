@@ -1,10 +1,10 @@
 package io.penstock.controlplane.people.identity;
 
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.streams.message.Caller;
 import io.penstock.controlplane.tenants.access.BearerTokens;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 

@@ -4,10 +4,10 @@ import io.penstock.controlplane.people.identity.Persons;
 import io.penstock.controlplane.people.identity.UserDirectory;
 import io.penstock.controlplane.people.identity.UserDirectory.DirectoryUser;
 import io.penstock.controlplane.people.identity.Users;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.tenants.access.Invitations;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.Optional;
 

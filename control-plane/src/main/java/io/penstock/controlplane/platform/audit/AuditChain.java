@@ -1,7 +1,7 @@
 package io.penstock.controlplane.platform.audit;
 
-import io.penstock.support.web.Etags;
 import io.penstock.support.web.ApiJson;
+import io.penstock.support.web.Etags;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;

@@ -48,7 +48,8 @@ public class Bodies {
             if (mapping.getCause() instanceof StreamConstraintsException bound) {
                 throw syntax(bound);
             }
-            throw ProblemException.invalidField(ErrorCode.INVALID_REQUEST, ApiJson.field(mapping), "type", reason(mapping));
+            throw ProblemException.invalidField(
+                    ErrorCode.INVALID_REQUEST, ApiJson.field(mapping), "type", reason(mapping));
         } catch (IOException syntax) {
             throw syntax(syntax);
         }

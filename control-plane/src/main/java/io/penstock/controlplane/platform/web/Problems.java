@@ -1,7 +1,7 @@
 package io.penstock.controlplane.platform.web;
 
-import io.penstock.support.problem.ProblemCode;
 import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemCode;
 import io.penstock.support.problem.ProblemException;
 import io.quarkus.security.AuthenticationFailedException;
 import io.quarkus.security.ForbiddenException;

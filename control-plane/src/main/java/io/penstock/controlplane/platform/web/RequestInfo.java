@@ -1,8 +1,8 @@
 package io.penstock.controlplane.platform.web;
 
+import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
-import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.support.proxy.ClientAddresses;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.RequestScoped;

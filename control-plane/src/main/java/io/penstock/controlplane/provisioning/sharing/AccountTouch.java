@@ -39,7 +39,9 @@ public class AccountTouch {
             try {
                 tenancy.runAs(importer.orgId(), scope -> touch(importer.orgId(), importer.accountId()));
             } catch (RuntimeException failed) {
-                LOG.warnf("the claims of account %s still contain ended imports, because their update failed: %s", importer.accountId(), failed.toString());
+                LOG.warnf(
+                        "the claims of account %s still contain ended imports, because their update failed: %s",
+                        importer.accountId(), failed.toString());
             }
         }
     }

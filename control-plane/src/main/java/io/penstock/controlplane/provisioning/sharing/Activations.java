@@ -3,9 +3,9 @@ package io.penstock.controlplane.provisioning.sharing;
 import io.penstock.claims.ActivationClaims;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
+import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
-import io.penstock.controlplane.platform.web.SubjectPatterns;
 import java.time.Instant;
 
 /** Reads activation tokens that were given out by hand. Whether the exporter trusts their key only the broker knows. */

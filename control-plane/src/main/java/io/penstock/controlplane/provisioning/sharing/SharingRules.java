@@ -1,11 +1,11 @@
 package io.penstock.controlplane.provisioning.sharing;
 
 import io.penstock.claims.ShareOverlap;
+import io.penstock.controlplane.platform.web.SubjectPatterns;
+import io.penstock.protocol.Subjects;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.problem.ProblemException.InvalidParameter;
-import io.penstock.controlplane.platform.web.SubjectPatterns;
-import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
 import java.util.List;
 

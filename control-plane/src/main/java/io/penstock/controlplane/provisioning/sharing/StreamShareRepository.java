@@ -1,9 +1,9 @@
 package io.penstock.controlplane.provisioning.sharing;
 
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.TenantRepository;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.tenants.account.AccountEntity;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 

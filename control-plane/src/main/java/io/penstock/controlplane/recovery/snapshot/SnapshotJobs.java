@@ -1,12 +1,12 @@
 package io.penstock.controlplane.recovery.snapshot;
 
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.task.DueHandler;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.recovery.snapshot.SnapshotEntity.State;
+import io.penstock.support.problem.ProblemException;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;

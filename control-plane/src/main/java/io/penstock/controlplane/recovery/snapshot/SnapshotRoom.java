@@ -1,9 +1,9 @@
 package io.penstock.controlplane.recovery.snapshot;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.tenants.plan.Limit;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
-import io.penstock.controlplane.tenants.plan.Limit;
 
 /** Keeps an unattended snapshot from filling its account, where the broker would then refuse the tenant's publishes. Pure. */
 final class SnapshotRoom {

@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.Configs;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.streams.stream.BucketFields;
 import io.penstock.controlplane.streams.stream.Buckets;
 import io.penstock.controlplane.streams.stream.StreamKind;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 
 /** A key-value bucket as a stream, by the conventions that all clients keep. Pure. */
 public final class KvForm implements Buckets.Form {

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.streams.message;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.streams.stream.Messages;
+import io.penstock.support.problem.ProblemException;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import org.apache.commons.csv.CSVFormat;

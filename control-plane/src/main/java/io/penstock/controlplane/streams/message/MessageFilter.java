@@ -1,8 +1,8 @@
 package io.penstock.controlplane.streams.message;
 
 import io.penstock.controlplane.clients.broker.RawMessage;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.streams.stream.Browser;
+import io.penstock.support.problem.ProblemException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;

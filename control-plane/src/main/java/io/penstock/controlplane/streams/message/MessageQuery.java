@@ -1,8 +1,8 @@
 package io.penstock.controlplane.streams.message;
 
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.streams.stream.Browser;
 import io.penstock.controlplane.streams.stream.MessageResource;
+import io.penstock.support.problem.ProblemException;
 import jakarta.ws.rs.core.MultivaluedMap;
 import java.time.Instant;
 import java.time.OffsetDateTime;

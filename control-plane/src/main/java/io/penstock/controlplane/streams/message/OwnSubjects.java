@@ -1,11 +1,11 @@
 package io.penstock.controlplane.streams.message;
 
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.tenants.account.SubjectMapping;
 import io.penstock.protocol.Subjects;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import java.util.List;
 
 /**

@@ -7,14 +7,14 @@ import io.nats.client.NUID;
 import io.penstock.controlplane.clients.broker.Broker;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.task.DueHandler;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.RequestBounds;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.controlplane.tenants.account.AccountViews;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.io.IOException;
 import java.io.InputStream;
@@ -231,7 +231,8 @@ class ObjectUploads implements DueHandler {
             return true;
         } catch (ProblemException failed) {
             LOG.warnf(
-                    "chunks %s of %s could not be deleted, will retry: %s", chunks.subject(), chunks.account(), failed.getMessage());
+                    "chunks %s of %s could not be deleted, will retry: %s",
+                    chunks.subject(), chunks.account(), failed.getMessage());
             return false;
         }
     }

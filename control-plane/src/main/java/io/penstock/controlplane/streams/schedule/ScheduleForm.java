@@ -1,8 +1,6 @@
 package io.penstock.controlplane.streams.schedule;
 
 import io.penstock.controlplane.clients.broker.HeaderText;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.controlplane.streams.stream.Messages;
 import io.penstock.controlplane.streams.stream.PublishChecks;
@@ -11,6 +9,8 @@ import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.schedule.TimeZones;
 import io.penstock.protocol.schedule.Timing;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,10 +1,10 @@
 package io.penstock.controlplane.streams.stream;
 
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.protocol.Subjects;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 

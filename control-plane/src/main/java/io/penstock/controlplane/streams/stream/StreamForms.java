@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
+import io.penstock.controlplane.platform.web.Names;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
-import io.penstock.controlplane.platform.web.Names;
 import java.util.List;
 
 /** What bodies about streams have beside the broker's configuration. Pure. */

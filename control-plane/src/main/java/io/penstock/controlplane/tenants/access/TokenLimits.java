@@ -1,9 +1,9 @@
 package io.penstock.controlplane.tenants.access;
 
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.TokenGrant;
 import io.penstock.controlplane.platform.web.Durations;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

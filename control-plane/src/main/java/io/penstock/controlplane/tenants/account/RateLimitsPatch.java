@@ -2,9 +2,9 @@ package io.penstock.controlplane.tenants.account;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.claims.RateLimits;
+import io.penstock.controlplane.tenants.plan.Rate;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
-import io.penstock.controlplane.tenants.plan.Rate;
 import java.util.Arrays;
 import java.util.Map;
 

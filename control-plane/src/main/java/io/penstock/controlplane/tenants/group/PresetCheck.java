@@ -1,7 +1,7 @@
 package io.penstock.controlplane.tenants.group;
 
-import io.penstock.support.problem.ProblemException.InvalidParameter;
 import io.penstock.controlplane.platform.web.Names;
+import io.penstock.support.problem.ProblemException.InvalidParameter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;

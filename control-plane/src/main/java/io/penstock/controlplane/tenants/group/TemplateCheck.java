@@ -1,10 +1,10 @@
 package io.penstock.controlplane.tenants.group;
 
+import io.penstock.controlplane.platform.web.Durations;
+import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.problem.ProblemException.InvalidParameter;
-import io.penstock.controlplane.platform.web.Durations;
-import io.penstock.controlplane.platform.web.SubjectPatterns;
 import jakarta.inject.Singleton;
 import java.util.ArrayList;
 import java.util.List;

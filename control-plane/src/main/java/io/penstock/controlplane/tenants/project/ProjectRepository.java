@@ -1,12 +1,12 @@
 package io.penstock.controlplane.tenants.project;
 
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.TenantRepository;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.tenants.plan.Limit;
 import io.penstock.controlplane.tenants.plan.Pool;
+import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Instant;
 import java.util.HashMap;

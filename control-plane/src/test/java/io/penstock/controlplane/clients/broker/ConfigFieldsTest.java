@@ -21,17 +21,27 @@ class ConfigFieldsTest {
     private static final JsonNode SCHEMAS = Configs.readDocument().at("/components/schemas");
 
     private static List<String> ofApi(String schema, String... except) {
-        return SCHEMAS.get(schema).get("properties").propertyStream().map(Map.Entry::getKey).filter(name -> !List.of(except).contains(name)).toList();
+        return SCHEMAS.get(schema)
+                .get("properties")
+                .propertyStream()
+                .map(Map.Entry::getKey)
+                .filter(name -> !List.of(except).contains(name))
+                .toList();
     }
 
     private static List<String> ofBroker(Class<? extends Record> config, String... except) {
-        return Arrays.stream(config.getRecordComponents()).map(field -> field.getAccessor().getAnnotation(JsonProperty.class).value()).filter(name -> !List.of(except).contains(name)).toList();
+        return Arrays.stream(config.getRecordComponents())
+                .map(field ->
+                        field.getAccessor().getAnnotation(JsonProperty.class).value())
+                .filter(name -> !List.of(except).contains(name))
+                .toList();
     }
 
     @Test
     void theApiHasEveryFieldOfTheBroker() {
         assertThat(ofApi("StreamCreate", "deletion_protection")).hasSameElementsAs(ofBroker(StreamConfig.class));
-        assertThat(ofApi("ConsumerCreate", "dead_letter_subject", "key_token")).hasSameElementsAs(ofBroker(ConsumerConfig.class, "durable_name", "direct", "sourcing"));
+        assertThat(ofApi("ConsumerCreate", "dead_letter_subject", "key_token"))
+                .hasSameElementsAs(ofBroker(ConsumerConfig.class, "durable_name", "direct", "sourcing"));
     }
 
     @ParameterizedTest

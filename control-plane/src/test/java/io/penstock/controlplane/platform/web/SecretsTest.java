@@ -3,8 +3,8 @@ package io.penstock.controlplane.platform.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.penstock.support.problem.ProblemException;
 import io.penstock.controlplane.testing.QuickProfile;
+import io.penstock.support.problem.ProblemException;
 import java.security.GeneralSecurityException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;

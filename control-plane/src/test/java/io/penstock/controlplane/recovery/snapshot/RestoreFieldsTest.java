@@ -19,11 +19,14 @@ class RestoreFieldsTest {
         ObjectNode taken = JSON.createObjectNode().put("name", "S").set(field, JSON.readTree(sample));
 
         assertThat(outcome(taken, field, "COPY", false)).as(field).isEqualTo(row.getString(4));
-        assertThat(outcome(taken, field, taken.get("name").asText(), true)).as(field).isEqualTo("kept");
+        assertThat(outcome(taken, field, taken.get("name").asText(), true))
+                .as(field)
+                .isEqualTo("kept");
     }
 
     private static String outcome(ObjectNode taken, String field, String name, boolean keepSettings) {
-        ObjectNode config = RestoreForm.config("snapshot", taken, new SnapshotResource.SnapshotRestoreRequest(name, null, keepSettings));
+        ObjectNode config = RestoreForm.config(
+                "snapshot", taken, new SnapshotResource.SnapshotRestoreRequest(name, null, keepSettings));
         config.withObjectProperty("metadata").remove(RestoreForm.ORIGIN_KEY);
         return taken.get(field).equals(config.get(field)) ? "kept" : "-";
     }

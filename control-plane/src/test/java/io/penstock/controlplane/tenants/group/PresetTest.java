@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.penstock.support.problem.ProblemException;
-import io.penstock.support.problem.ProblemException.InvalidParameter;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.tenants.group.Preset.Kind;
 import io.penstock.controlplane.tenants.group.ScopeTemplate.SubjectPermission;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.problem.ProblemException.InvalidParameter;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;

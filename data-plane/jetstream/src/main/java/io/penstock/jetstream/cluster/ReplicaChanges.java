@@ -93,7 +93,10 @@ public final class ReplicaChanges {
         if (!able.isEmpty() && !changing.contains(group.name())) {
             // A node that lost its disk may not lead yet, so each attempt asks another.
             String next = able.get(handOvers++ % able.size());
-            change(group, "transferring leadership from this removed node to " + next, log -> log.transferLeadership(next));
+            change(
+                    group,
+                    "transferring leadership from this removed node to " + next,
+                    log -> log.transferLeadership(next));
         }
     }
 

@@ -243,7 +243,10 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
         if (failure != null) {
             // It may have been taken: nobody is told, as when a leader is lost.
             LOG.info(
-                    "it is unknown whether {} forwarded publishes to stream {} were stored: {}", passing.size(), stream.name(), failure.toString());
+                    "it is unknown whether {} forwarded publishes to stream {} were stored: {}",
+                    passing.size(),
+                    stream.name(),
+                    failure.toString());
         }
         refusedSince = -1;
         passing.forEach(Incoming::drop);

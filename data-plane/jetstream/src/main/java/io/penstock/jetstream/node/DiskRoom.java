@@ -71,7 +71,8 @@ public final class DiskRoom implements DiskSpace {
         if (!full && now < reserve) {
             full = true;
             LOG.error(
-                    "{} bytes are free on the disk of {}, whose reserve is {} bytes: publishes to file streams are " + "refused",
+                    "{} bytes are free on the disk of {}, whose reserve is {} bytes: publishes to file streams are "
+                            + "refused",
                     now,
                     directory,
                     reserve);

@@ -105,7 +105,10 @@ public final class NodeJournal {
             forget(place);
             aside.move(journal(), place);
             LOG.error(
-                    "ALARM: the journal of this node is damaged and was set aside in {}. The node has lost the entries, " + "terms and votes of all its groups. It rejoins each as a learner and votes once it has caught up. " + "Streams with one replica were not on this node. Check the disk; the folder can be removed at any " + "time. {}",
+                    "ALARM: the journal of this node is damaged and was set aside in {}. The node has lost the entries, "
+                            + "terms and votes of all its groups. It rejoins each as a learner and votes once it has caught up. "
+                            + "Streams with one replica were not on this node. Check the disk; the folder can be removed at any "
+                            + "time. {}",
                     place,
                     damage.getMessage());
         } catch (IOException e) {
@@ -170,7 +173,8 @@ public final class NodeJournal {
             return;
         }
         LOG.error(
-                "ALARM: the journal in {} lacks the entries of groups {}: it was lost or moved away. The node rejoins" + " each as a learner and votes once it has caught up",
+                "ALARM: the journal in {} lacks the entries of groups {}: it was lost or moved away. The node rejoins"
+                        + " each as a learner and votes once it has caught up",
                 journal(),
                 forgotten);
         try {

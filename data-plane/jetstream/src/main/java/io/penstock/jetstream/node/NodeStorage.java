@@ -188,7 +188,9 @@ public final class NodeStorage {
                 LOG.warn("not every stream has a checkpoint: the next start applies more of the journal");
             }
         } catch (Exception e) {
-            LOG.warn("the checkpoint at shutdown failed, so the next start replays more of the journal: {}", e.toString());
+            LOG.warn(
+                    "the checkpoint at shutdown failed, so the next start replays more of the journal: {}",
+                    e.toString());
         }
         solos.forEach(solo -> solo.checkpointer().close());
     }

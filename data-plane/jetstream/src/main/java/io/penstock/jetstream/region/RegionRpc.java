@@ -107,7 +107,10 @@ final class RegionRpc {
         try {
             return JetStreamJson.readOwn(body, type);
         } catch (UncheckedIOException e) {
-            LOG.warn("ignoring a message between regions that is not a valid {}: {}", type.getSimpleName(), e.getMessage());
+            LOG.warn(
+                    "ignoring a message between regions that is not a valid {}: {}",
+                    type.getSimpleName(),
+                    e.getMessage());
             return null;
         }
     }

@@ -142,7 +142,8 @@ public final class Succession {
         search.unmendable = true;
         counts.unmendable.increment();
         LOG.error(
-                "group {}: stream {} is damaged on every reachable replica; start an offline replica's node, or " + "remove that node. Until then consumers and moves wait at the messages that cannot be read",
+                "group {}: stream {} is damaged on every reachable replica; start an offline replica's node, or "
+                        + "remove that node. Until then consumers and moves wait at the messages that cannot be read",
                 group.name(),
                 group.streams().get(id) == null ? id : group.streams().get(id).name());
     }

@@ -33,21 +33,28 @@ class PromotionFieldsTest {
     @ParameterizedTest(name = "{0}")
     @CsvFileSource(files = "../../tests/stream-fields.csv", delimiter = '|', quoteCharacter = '`')
     void theBuilderKeepsTheField(String field, String sample) throws IOException, InvalidJsonException {
-        assertThat(valueOf(with(field, sample).toBuilder().build(), field)).as(field).isEqualTo(sample).isNotEqualTo(valueOf(StreamConfig.builder().build(), field));
+        assertThat(valueOf(with(field, sample).toBuilder().build(), field))
+                .as(field)
+                .isEqualTo(sample)
+                .isNotEqualTo(valueOf(StreamConfig.builder().build(), field));
     }
 
     @ParameterizedTest(name = "{0}")
     @CsvFileSource(files = "../../tests/stream-fields.csv", delimiter = '|', quoteCharacter = '`')
-    void promotionTakesOverWhatTheTableSays(String field, String sample, ArgumentsAccessor row) throws IOException, InvalidJsonException {
+    void promotionTakesOverWhatTheTableSays(String field, String sample, ArgumentsAccessor row)
+            throws IOException, InvalidJsonException {
         StreamConfig origin = with(field, sample);
         StreamConfig mirror = with("mirror", "{\"name\":\"ORIGIN\"}");
         String expected = row.getString(3);
 
         if (expected.equals("refused")) {
-            assertThatThrownBy(() -> PromoteRequest.promoted(mirror, List.of(), _ -> origin)).hasMessageContaining("can not be promoted");
+            assertThatThrownBy(() -> PromoteRequest.promoted(mirror, List.of(), _ -> origin))
+                    .hasMessageContaining("can not be promoted");
         } else {
             StreamConfig promoted = PromoteRequest.promoted(mirror, List.of(), _ -> origin);
-            assertThat(valueOf(promoted, field).equals(sample) ? "kept" : "-").as(field).isEqualTo(expected);
+            assertThat(valueOf(promoted, field).equals(sample) ? "kept" : "-")
+                    .as(field)
+                    .isEqualTo(expected);
         }
     }
 }

@@ -22,9 +22,16 @@ class MoveFieldsTest {
         ObjectNode origin = JSON.createObjectNode().put("created", "2026-01-01T00:00:00Z");
         origin.putObject("config").put("name", "S").set(field, value);
 
-        List<ObjectNode> stages = List.of(StreamConfigs.mirror(origin, 3, "api"), StreamConfigs.restored(origin, 3), StreamConfigs.atTarget(origin, 3));
-        stages.forEach(config -> config.withObjectProperty("metadata").remove(List.of(Marks.ORIGIN, "penstock.suspended")));
+        List<ObjectNode> stages = List.of(
+                StreamConfigs.mirror(origin, 3, "api"),
+                StreamConfigs.restored(origin, 3),
+                StreamConfigs.atTarget(origin, 3));
+        stages.forEach(
+                config -> config.withObjectProperty("metadata").remove(List.of(Marks.ORIGIN, "penstock.suspended")));
 
-        assertThat(stages).map(config -> value.equals(config.get(field)) ? "kept" : "-").as(field).containsExactly(row.getString(5), row.getString(6), row.getString(7));
+        assertThat(stages)
+                .map(config -> value.equals(config.get(field)) ? "kept" : "-")
+                .as(field)
+                .containsExactly(row.getString(5), row.getString(6), row.getString(7));
     }
 }

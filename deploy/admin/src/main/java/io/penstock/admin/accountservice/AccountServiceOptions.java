@@ -20,17 +20,20 @@ public final class AccountServiceOptions {
             names = "--url",
             paramLabel = "URL",
             description = "The URL of account-service, or those of its replicas separated by commas. Default:"
-                + " account-service.url.")
+                    + " account-service.url.")
     private String url;
 
-    @Option(names = "--ca", paramLabel = "FILE", description = "The CA file that verifies account-service's certificate. Default: ca-file.")
+    @Option(
+            names = "--ca",
+            paramLabel = "FILE",
+            description = "The CA file that verifies account-service's certificate. Default: ca-file.")
     private Path caFile;
 
     @Option(
             names = "--secret-file",
             paramLabel = "FILE",
             description = "The file with the operator's secret, which trust fetch does not need. Default:"
-                + " operator-secret.")
+                    + " operator-secret.")
     private Path secretFile;
 
     public AccountServiceClient asOperator() {

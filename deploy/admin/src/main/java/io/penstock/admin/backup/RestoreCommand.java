@@ -19,7 +19,10 @@ final class RestoreCommand implements Callable<Integer> {
     @Mixin
     private BackupOptions options;
 
-    @Option(names = "--backup", paramLabel = "ID", description = "The backup to restore. Default: the newest finished one.")
+    @Option(
+            names = "--backup",
+            paramLabel = "ID",
+            description = "The backup to restore. Default: the newest finished one.")
     private String id;
 
     @Option(

@@ -17,7 +17,10 @@ final class VerifyCommand implements Callable<Integer> {
     @Mixin
     private BackupOptions options;
 
-    @Option(names = "--backup", paramLabel = "ID", description = "The backup to verify. Default: the newest finished one.")
+    @Option(
+            names = "--backup",
+            paramLabel = "ID",
+            description = "The backup to verify. Default: the newest finished one.")
     private String id;
 
     @Override

@@ -28,7 +28,10 @@ public final class ClusterCommand {
         @Mixin
         private AccountServiceOptions service;
 
-        @Option(names = "--region", paramLabel = "NAME", description = "The region to act on. Required if there are several.")
+        @Option(
+                names = "--region",
+                paramLabel = "NAME",
+                description = "The region to act on. Required if there are several.")
         private String region = "";
 
         JsonNode send(String action, String node) throws IOException {

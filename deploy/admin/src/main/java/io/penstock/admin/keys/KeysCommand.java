@@ -73,7 +73,7 @@ public final class KeysCommand {
                             names = "--force",
                             description =
                                     "Retires the old key even if some accounts are still signed with it. Nodes then refuse their"
-                + " users until they are signed again.")
+                                            + " users until they are signed again.")
                     boolean force)
             throws IOException {
         new SigningKeyRotation(service.asOperator(), this::say).run(force);
@@ -93,7 +93,11 @@ public final class KeysCommand {
             description = "Issues a short-lived user of the system account, for the nats server commands.")
     void systemUser(
             @Mixin AccountServiceOptions service,
-            @Option(names = "--reason", required = true, paramLabel = "TEXT", description = "Why the user is needed, for the audit log.")
+            @Option(
+                            names = "--reason",
+                            required = true,
+                            paramLabel = "TEXT",
+                            description = "Why the user is needed, for the audit log.")
                     String reason,
             @Option(
                             names = "--out",

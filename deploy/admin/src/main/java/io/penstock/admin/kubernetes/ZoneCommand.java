@@ -27,10 +27,7 @@ public final class ZoneCommand implements Callable<Integer> {
     @Option(names = "--into", required = true, description = "The file to write, which the node includes.")
     private Path into;
 
-    @Option(
-            names = "--zone",
-            defaultValue = "",
-            description = "The pod's zone. Default: read from its Node's label.")
+    @Option(names = "--zone", defaultValue = "", description = "The pod's zone. Default: read from its Node's label.")
     private String zone;
 
     @Option(names = "--node", required = true, description = "The name of the pod's Node.")
@@ -45,10 +42,16 @@ public final class ZoneCommand implements Callable<Integer> {
             description = "The folder with the service account's token and ca.crt.")
     private Path credentials;
 
-    @Option(names = "--api-host", defaultValue = "${env:KUBERNETES_SERVICE_HOST}", description = "The host of the Kubernetes API server.")
+    @Option(
+            names = "--api-host",
+            defaultValue = "${env:KUBERNETES_SERVICE_HOST}",
+            description = "The host of the Kubernetes API server.")
     private String host;
 
-    @Option(names = "--api-port", defaultValue = "${env:KUBERNETES_SERVICE_PORT:-443}", description = "The port of the Kubernetes API server.")
+    @Option(
+            names = "--api-port",
+            defaultValue = "${env:KUBERNETES_SERVICE_PORT:-443}",
+            description = "The port of the Kubernetes API server.")
     private int port;
 
     @Override

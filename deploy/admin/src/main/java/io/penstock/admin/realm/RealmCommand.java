@@ -40,16 +40,30 @@ public final class RealmCommand {
         @Mixin
         private SettingsOptions options;
 
-        @Option(names = "--url", required = true, paramLabel = "URL", description = "Keycloak's URL, without /realms/...")
+        @Option(
+                names = "--url",
+                required = true,
+                paramLabel = "URL",
+                description = "Keycloak's URL, without /realms/...")
         private String url;
 
-        @Option(names = "--public-url", paramLabel = "URL", description = "The console's public URL. Default: PENSTOCK_PUBLIC_URL.")
+        @Option(
+                names = "--public-url",
+                paramLabel = "URL",
+                description = "The console's public URL. Default: PENSTOCK_PUBLIC_URL.")
         private String publicUrl;
 
-        @Option(names = "--realm", defaultValue = "penstock", paramLabel = "NAME", description = "The realm's name. Default: penstock.")
+        @Option(
+                names = "--realm",
+                defaultValue = "penstock",
+                paramLabel = "NAME",
+                description = "The realm's name. Default: penstock.")
         private String realm;
 
-        @Option(names = "--ca", paramLabel = "FILE", description = "The CA file that verifies Keycloak's certificate. Default: PENSTOCK_TLS_CA_FILE.")
+        @Option(
+                names = "--ca",
+                paramLabel = "FILE",
+                description = "The CA file that verifies Keycloak's certificate. Default: PENSTOCK_TLS_CA_FILE.")
         private Path ca;
 
         @Option(

@@ -14,9 +14,8 @@ public final class SettingsOptions {
     @Option(
             names = "--config",
             paramLabel = "FILE",
-            description =
-                    "The settings file. Default: PENSTOCK_ADMIN_CONFIG. Variables PENSTOCK_ADMIN_... override the"
-                + " file.")
+            description = "The settings file. Default: PENSTOCK_ADMIN_CONFIG. Variables PENSTOCK_ADMIN_... override the"
+                    + " file.")
     private Path config;
 
     @Option(names = "--home", paramLabel = "DIR", description = "Works on the local stack in this folder.")

@@ -22,8 +22,7 @@ import picocli.CommandLine.Spec;
 /** {@code penstock-admin trust fetch}. */
 @Command(
         name = "fetch",
-        description =
-                "Writes operator.conf and metering.conf for a node. While account-service is unreachable,"
+        description = "Writes operator.conf and metering.conf for a node. While account-service is unreachable,"
                 + " existing files stay and the command succeeds.")
 final class FetchCommand implements Callable<Integer> {
     /** A node that has files must not wait long for a service that may be waiting for the node's machine. */

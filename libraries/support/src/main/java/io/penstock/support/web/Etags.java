@@ -23,7 +23,9 @@ public final class Etags {
 
     /** Answers 200 with the object and its tag. */
     public static <T extends Tagged> RestResponse<T> ok(T shown) {
-        return RestResponse.ResponseBuilder.ok(shown).header("ETag", shown.etag()).build();
+        return RestResponse.ResponseBuilder.ok(shown)
+                .header("ETag", shown.etag())
+                .build();
     }
 
     /** Fails with 428 when `ifMatch` is missing. */

@@ -100,7 +100,10 @@ final class Replication {
             if (replicators == null || !engine.leads()) {
                 return;
             }
-            LOG.error("group {}: {} is reachable but does not answer appends; restarting replication to it", state.group(), name);
+            LOG.error(
+                    "group {}: {} is reachable but does not answer appends; restarting replication to it",
+                    state.group(),
+                    name);
             node.counters().watchdogResets().increment();
             PeerId peer = PeerNames.peer(name);
             replicators.stopReplicator(peer);

@@ -1,12 +1,12 @@
 package io.penstock.consensus.raft.group;
 
-import io.penstock.protocol.text.ByteSizes;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import io.penstock.consensus.SnapshotProgress;
 import io.penstock.consensus.Snapshots;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.consensus.raft.rpc.FollowerProgress;
 import io.penstock.consensus.raft.rpc.Rpc;
+import io.penstock.protocol.text.ByteSizes;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.journal.JournalGroup;
 import java.io.ByteArrayInputStream;
@@ -88,7 +88,11 @@ final class SnapshotTransfer {
             engine.fetching(progress);
             if (!logged && progress.totalBytes() > 0) {
                 logged = true;
-                LOG.info("group {}: installing a snapshot from {} ({}): the leader's log starts after our last entry", group, source, ByteSizes.rounded(progress.totalBytes()));
+                LOG.info(
+                        "group {}: installing a snapshot from {} ({}): the leader's log starts after our last entry",
+                        group,
+                        source,
+                        ByteSizes.rounded(progress.totalBytes()));
             }
             if (System.nanoTime() - reportedAt >= REPORT_NANOS) {
                 reportedAt = System.nanoTime();

@@ -86,7 +86,10 @@ public final class JournalMetaStorage implements RaftMetaStorage {
                 if (log.journalFailure() != null) {
                     throw e;
                 }
-                LOG.warn("the journal refused the vote of term {}; writing it to the reserve file: {}", term, e.getMessage());
+                LOG.warn(
+                        "the journal refused the vote of term {}; writing it to the reserve file: {}",
+                        term,
+                        e.getMessage());
                 reserve.write(term, vote);
             }
         });

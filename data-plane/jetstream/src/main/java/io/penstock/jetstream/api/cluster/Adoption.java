@@ -161,7 +161,11 @@ public final class Adoption {
             return;
         }
         StreamConfig config = offer.config();
-        LOG.info("adding stream {} of account {} to the cluster: {} held it as a standalone server", config.name(), offer.account(), node);
+        LOG.info(
+                "adding stream {} of account {} to the cluster: {} held it as a standalone server",
+                config.name(),
+                offer.account(),
+                node);
         MetaRecord record = new MetaRecord.StreamSet(
                 offer.account(), config.name(), 0, JetStreamJson.write(config), SoloNames.group(node), null);
         machine.propose(List.of(record), MetaMachine.Outcome.always(done));

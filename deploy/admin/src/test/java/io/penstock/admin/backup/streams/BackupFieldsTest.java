@@ -21,6 +21,8 @@ class BackupFieldsTest {
 
         new StreamPart(StreamPart.configOf(info), Json.object()).writeTo(part);
 
-        assertThat(StreamPart.readFrom(new ByteArrayInputStream(part.toByteArray())).config()).isEqualTo(info.get("config"));
+        assertThat(StreamPart.readFrom(new ByteArrayInputStream(part.toByteArray()))
+                        .config())
+                .isEqualTo(info.get("config"));
     }
 }
