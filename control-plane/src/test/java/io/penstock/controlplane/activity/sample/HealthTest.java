@@ -31,7 +31,7 @@ class HealthTest {
             {'paused':true}                                      | -                                         | 0   | held   | paused
             {'num_ack_pending':5,'config':{'max_ack_pending':5}} | -                                         | 0   | watch  | ack_window_full
             {'num_pending':9}                                    | -                                         | 0   | watch  | nobody_pulling
-            {'config':{'inactive_threshold':300000000000}}       | {'stall_reason':'nobody_pulling'}         | 120 | steady | -
+            {'config':{'inactive_threshold':300000000000,'durable_name':null}} | {'stall_reason':'nobody_pulling'}         | 120 | steady | -
             {'num_pending':9,'num_waiting':1}                    | -                                         | 0   | steady | -
             """)
     void judgesAConsumer(String info, String status, long lag, String state, String reason) {

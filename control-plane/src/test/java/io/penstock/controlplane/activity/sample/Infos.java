@@ -38,9 +38,9 @@ public final class Infos {
     }
 
     public static ObjectNode consumerInfo(String stream, String name, String changes) {
-        return json("{" + BORN + ",'config':{'durable_name':'d'}}", changes)
-                .put("stream_name", stream)
-                .put("name", name);
+        ObjectNode info = json("{" + BORN + ",'config':{'durable_name':'d'}}", changes);
+        info.withObjectProperty("config").removeNulls();
+        return info.put("stream_name", stream).put("name", name);
     }
 
     public static StreamSample stream(String name, String changes, ConsumerSample... consumers) {
