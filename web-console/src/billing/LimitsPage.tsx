@@ -6,15 +6,7 @@ import { useTree } from '../api/queries';
 import { usePrincipal } from '../api/resources';
 import { denied, useAllowedIn } from '../frame/permissions';
 import { dayText } from './model/calendar';
-import {
-  exactLimitText,
-  inPlanOrder,
-  isOver,
-  leftText,
-  limitLabel,
-  limitText,
-  overrideText,
-} from './model/limits';
+import { exactLimitText, inPlanOrder, isOver, leftText, limitLabel, limitText, overrideText } from './model/limits';
 import { share } from '../lib/format';
 import { ButtonLink } from '../ui/Button';
 import { LevelTube } from '../ui/LevelTube';

@@ -3,7 +3,13 @@ import { expect, it } from 'vitest';
 import type { Project } from '../api/types';
 import { bucketCommand, bucketErrors, bucketSentence, emptyBucket, toBucket } from '../buckets/bucket-model';
 import { consumerAddCommand, streamAddCommand } from './code-tabs';
-import { consumerErrors, consumerReadings, consumerSentence, EMPTY_CONSUMER, toConsumer } from '../consumers/consumer-model';
+import {
+  consumerErrors,
+  consumerReadings,
+  consumerSentence,
+  EMPTY_CONSUMER,
+  toConsumer,
+} from '../consumers/consumer-model';
 import { replicaChoices } from './replicas';
 import { EMPTY_TOKEN, tokenErrors, toToken } from './scopes';
 import { streamReadings } from '../streams/stream-form';
