@@ -21,6 +21,11 @@ PARTS="archive broker images provider chart bom"
 # shellcheck source=deploy/packaging/bom.sh
 . "$PACKAGING/bom.sh"
 
+need_linkable_jdk() {
+  [ -d "$JAVA_HOME/jmods" ] || [[ $("$JAVA_HOME/bin/jlink" -J-Duser.language=en --help) == *"run-time image enabled"* ]] ||
+    die "the JDK in $JAVA_HOME cannot link a runtime for the packages. Set JAVA_HOME to one that can, such as Temurin 25."
+}
+
 package_usage() {
   cat <<'TEXT'
 Usage: ./penstock package [OPTIONS] [PART ...]      into target/release, with SHA256SUMS; without a name: all parts
@@ -163,6 +168,7 @@ run_package() {
     read -ra parts <<<"$PARTS"
     rm -rf "$RELEASE"
   fi
+  [[ ! ${parts[*]} =~ archive|broker|images ]] || need_linkable_jdk
   rm -rf "$TREE"
   mkdir -p "$RELEASE"
   for part in "${parts[@]}"; do "package_$part"; done
