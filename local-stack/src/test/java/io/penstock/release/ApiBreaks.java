@@ -68,7 +68,7 @@ final class ApiBreaks {
                         resolve(oldDocument, status.getValue()),
                         resolve(newDocument, answer),
                         Direction.RESPONSE);
-            } else if (status.getKey().startsWith("2")) {
+            } else {
                 breaks.add(at + " " + status.getKey() + ": removed");
             }
         }

@@ -44,6 +44,7 @@ class ReleasedApiTest {
             /components/schemas/ProjectCreate/properties/environment  | enum        | ["production"]         | values [development] removed
             /components/schemas/ProjectCreate                         | required    | ["name","description"] | ProjectCreate.description: newly required
             /components/schemas/Project                               | required    | ["id"]                 | Project.name: no longer always there
+            /paths/~1v1~1principal/get/responses                      | default     |                        | default: removed
             /paths/~1v1~1principal/get | parameters | [{"in":"query","name":"x","required":true}] | query x: newly required
             """)
     void findsABreak(String pointer, String field, String value, String expected) throws IOException {
