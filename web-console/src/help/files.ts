@@ -6,7 +6,12 @@ function byPath(found: Record<string, string>): ReadonlyMap<string, string> {
 
 export const texts = byPath(
   import.meta.glob<string>(
-    ['../../../docs/guide/*.md', '../../../docs/reference/*.md', '../../../terraform/docs/**/*.md'],
+    [
+      '../../../docs/guide/*.md',
+      '../../../docs/reference/*.md',
+      '../../../docs/examples/README.md',
+      '../../../terraform/docs/**/*.md',
+    ],
     { query: '?raw', import: 'default', eager: true },
   ),
 );

@@ -9,7 +9,7 @@ export interface ManualText {
 
 /** The address below /help/ of a file, or null for one that the console does not contain. */
 export function nameOf(file: string): string | null {
-  if (!/^(docs\/(guide|reference)|terraform\/docs)\/.*\.md$/.test(file)) return null;
+  if (!/^(docs\/(guide|reference|examples)|terraform\/docs)\/.*\.md$/.test(file)) return null;
   return file.replace('docs/', '').replace(/(\/README|\/index)?\.md$/, '');
 }
 

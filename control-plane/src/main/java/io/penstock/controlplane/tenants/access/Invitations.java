@@ -153,7 +153,7 @@ public class Invitations {
         if (wait > 0 || row.sentCount >= MAX_SENT) {
             long seconds = wait > 0 ? wait : Duration.ofDays(1).toSeconds();
             throw ProblemException.of(
-                            ErrorCode.RATE_LIMITED, "A mail goes out once a minute and five times more at most.")
+                            ErrorCode.RATE_LIMITED, "The mail can be resent at most five times, a minute apart.")
                     .header("Retry-After", Long.toString(seconds));
         }
         // Counted before the state is read: an invitation that expires in between is then checked, not missed.
