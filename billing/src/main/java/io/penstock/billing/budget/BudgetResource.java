@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.store.Transactions;
-import io.penstock.billing.web.Bodies;
 import io.penstock.billing.web.Page;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.CurrentStatement;
 import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.HeaderParam;
@@ -20,6 +20,7 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.MediaType;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -28,6 +29,7 @@ import java.util.UUID;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** An organisation's budgets. Each change is evaluated in its own transaction, so it holds when the answer arrives. */
+@Consumes(MediaType.WILDCARD)
 @Path("/internal/v1")
 @Produces("application/json")
 @RunOnVirtualThread
@@ -41,7 +43,6 @@ public class BudgetResource {
     private final Evaluation evaluation;
     private final Spendings spendings;
     private final Customers customers;
-    private final Bodies bodies;
     private final CurrentStatement caller;
     private final BillingClock clock;
     private final FeeWarnings feeWarnings;
@@ -52,7 +53,6 @@ public class BudgetResource {
             Evaluation evaluation,
             Spendings spendings,
             Customers customers,
-            Bodies bodies,
             CurrentStatement caller,
             BillingClock clock,
             FeeWarnings feeWarnings) {
@@ -61,7 +61,6 @@ public class BudgetResource {
         this.evaluation = evaluation;
         this.spendings = spendings;
         this.customers = customers;
-        this.bodies = bodies;
         this.caller = caller;
         this.clock = clock;
         this.feeWarnings = feeWarnings;
@@ -86,8 +85,7 @@ public class BudgetResource {
     @POST
     @Path("/orgs/{org}/budgets")
     public RestResponse<BudgetView> create(
-            @PathParam("org") String org, @HeaderParam("Idempotency-Key") String key, byte[] body) {
-        BudgetForm form = bodies.read(body, BudgetForm.class);
+            @PathParam("org") String org, @HeaderParam("Idempotency-Key") String key, BudgetForm form) {
         String requestKey = key == null
                 ? null
                 : UUID.nameUUIDFromBytes((caller.get().subject() + "\n" + key + "\n" + form).getBytes(UTF_8))
@@ -128,8 +126,7 @@ public class BudgetResource {
             @PathParam("org") String org,
             @PathParam("id") String id,
             @HeaderParam("If-Match") String ifMatch,
-            byte[] body) {
-        BudgetForm form = bodies.read(body, BudgetForm.class);
+            BudgetForm form) {
         return Etags.ok(transactions.change(org, () -> {
             Budget budget = current(org, id, ifMatch);
             return view(budget, evaluation.after(org, spending -> rewrite(budget, form, spending)));

@@ -2,19 +2,21 @@ package io.penstock.billing.customer;
 
 import io.penstock.billing.customer.CustomerChanged.Change;
 import io.penstock.billing.store.Transactions;
-import io.penstock.billing.web.Bodies;
 import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.event.Event;
+import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.MediaType;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** An organisation's directory entry and billing profile. */
+@Consumes(MediaType.WILDCARD)
 @Path("/internal/v1")
 @Produces("application/json")
 @RunOnVirtualThread
@@ -23,7 +25,6 @@ public class CustomerResource {
     private final Directory directory;
     private final Customers customers;
     private final Currencies currencies;
-    private final Bodies bodies;
     private final Event<CustomerChanged> changes;
     private final Printable printable;
 
@@ -32,22 +33,20 @@ public class CustomerResource {
             Directory directory,
             Customers customers,
             Currencies currencies,
-            Bodies bodies,
             Event<CustomerChanged> changes,
             Printable printable) {
         this.transactions = transactions;
         this.directory = directory;
         this.customers = customers;
         this.currencies = currencies;
-        this.bodies = bodies;
         this.changes = changes;
         this.printable = printable;
     }
 
     @PUT
     @Path("/orgs/{org}")
-    public void putEntry(@PathParam("org") String org, byte[] body) {
-        directory.put(org, bodies.read(body, DirectoryEntry.class));
+    public void putEntry(@PathParam("org") String org, DirectoryEntry form) {
+        directory.put(org, form);
     }
 
     @GET
@@ -60,8 +59,7 @@ public class CustomerResource {
     @PUT
     @Path("/orgs/{org}/billing-profile")
     public RestResponse<BillingProfile> putProfile(
-            @PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, byte[] body) {
-        ProfileForm form = bodies.read(body, ProfileForm.class);
+            @PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, ProfileForm form) {
         BillingProfile profile = transactions.change(org, () -> {
             Customer customer = customers.get(org);
             BillingProfile before = BillingProfile.of(customer);

@@ -3,9 +3,9 @@ package io.penstock.billing.payment;
 import io.penstock.billing.catalog.Catalog;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.store.Transactions;
-import io.penstock.billing.web.Bodies;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.persistence.EntityManager;
+import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.HeaderParam;
@@ -13,8 +13,10 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.MediaType;
 
 /** The payment method, paying an invoice by card, and the card provider's webhook. */
+@Consumes(MediaType.WILDCARD)
 @Path("/internal/v1")
 @Produces("application/json")
 @RunOnVirtualThread
@@ -23,7 +25,6 @@ public class PaymentResource {
     private final EntityManager entities;
     private final Customers customers;
     private final Catalog catalog;
-    private final Bodies bodies;
     private final Providers providers;
     private final Cards cards;
     private final Payments payments;
@@ -44,7 +45,6 @@ public class PaymentResource {
             EntityManager entities,
             Customers customers,
             Catalog catalog,
-            Bodies bodies,
             Providers providers,
             Cards cards,
             Payments payments,
@@ -53,7 +53,6 @@ public class PaymentResource {
         this.entities = entities;
         this.customers = customers;
         this.catalog = catalog;
-        this.bodies = bodies;
         this.providers = providers;
         this.cards = cards;
         this.payments = payments;
@@ -88,8 +87,7 @@ public class PaymentResource {
 
     @POST
     @Path("/orgs/{org}/payment-method/actions/set-up-card")
-    public EntryView setUpCard(@PathParam("org") String org, byte[] body) {
-        bodies.read(body, NoFields.class);
+    public EntryView setUpCard(@PathParam("org") String org, NoFields form) {
         return new EntryView(cards.openEntry(org));
     }
 
@@ -99,8 +97,7 @@ public class PaymentResource {
             @PathParam("org") String org,
             @PathParam("id") String id,
             @HeaderParam("Idempotency-Key") String key,
-            byte[] body) {
-        bodies.read(body, NoFields.class);
+            NoFields form) {
         Payment payment = payments.pay(org, id, key);
         return switch (payment.state) {
             case SUCCEEDED -> new PayView("paid", null);

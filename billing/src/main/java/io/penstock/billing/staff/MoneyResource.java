@@ -8,23 +8,24 @@ import io.penstock.billing.payment.Payments;
 import io.penstock.billing.payment.Refunds;
 import io.penstock.billing.payment.RequestKeys;
 import io.penstock.billing.store.Transactions;
-import io.penstock.billing.web.Bodies;
 import io.penstock.support.web.CurrentStatement;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.MediaType;
 import org.jboss.resteasy.reactive.ResponseStatus;
 
 /** Staff routes that move a tenant's money. A repeated {@code Idempotency-Key} is applied once. */
+@Consumes(MediaType.WILDCARD)
 @Path("/internal/v1")
 @Produces("application/json")
 @RunOnVirtualThread
 public class MoneyResource {
     private final Transactions transactions;
-    private final Bodies bodies;
     private final CurrentStatement caller;
     private final RequestKeys keys;
     private final Credits credits;
@@ -34,7 +35,6 @@ public class MoneyResource {
 
     MoneyResource(
             Transactions transactions,
-            Bodies bodies,
             CurrentStatement caller,
             RequestKeys keys,
             Credits credits,
@@ -42,7 +42,6 @@ public class MoneyResource {
             Payments payments,
             Refunds refunds) {
         this.transactions = transactions;
-        this.bodies = bodies;
         this.caller = caller;
         this.keys = keys;
         this.credits = credits;
@@ -55,8 +54,7 @@ public class MoneyResource {
     @Path("/staff/tenants/{org}/credits")
     @ResponseStatus(201)
     public CreditView grantCredit(
-            @PathParam("org") String org, @HeaderParam("Idempotency-Key") String key, byte[] body) {
-        StaffForms.Credit form = bodies.read(body, StaffForms.Credit.class);
+            @PathParam("org") String org, @HeaderParam("Idempotency-Key") String key, StaffForms.Credit form) {
         return transactions.change(org, () -> {
             String id = keys.once(
                     org,
@@ -82,8 +80,7 @@ public class MoneyResource {
 
     @POST
     @Path("/staff/tenants/{org}/credits/{id}/actions/approve")
-    public CreditView approveCredit(@PathParam("org") String org, @PathParam("id") String id, byte[] body) {
-        bodies.read(body, StaffForms.Empty.class);
+    public CreditView approveCredit(@PathParam("org") String org, @PathParam("id") String id, StaffForms.Empty form) {
         return transactions.change(
                 org, () -> credits.approve(org, id, caller.get().subject()));
     }
@@ -94,8 +91,7 @@ public class MoneyResource {
             @PathParam("org") String org,
             @PathParam("id") String id,
             @HeaderParam("Idempotency-Key") String key,
-            byte[] body) {
-        StaffForms.MarkPaid form = bodies.read(body, StaffForms.MarkPaid.class);
+            StaffForms.MarkPaid form) {
         return transactions.change(org, () -> {
             keys.once(
                     org,
@@ -108,8 +104,7 @@ public class MoneyResource {
 
     @POST
     @Path("/staff/tenants/{org}/invoices/{id}/actions/void")
-    public InvoiceView voidInvoice(@PathParam("org") String org, @PathParam("id") String id, byte[] body) {
-        StaffForms.Note form = bodies.read(body, StaffForms.Note.class);
+    public InvoiceView voidInvoice(@PathParam("org") String org, @PathParam("id") String id, StaffForms.Note form) {
         return transactions.change(org, () -> invoices.voidInvoice(org, id, form.note()));
     }
 
@@ -119,8 +114,7 @@ public class MoneyResource {
             @PathParam("org") String org,
             @PathParam("id") String id,
             @HeaderParam("Idempotency-Key") String key,
-            byte[] body) {
-        StaffForms.Refund form = bodies.read(body, StaffForms.Refund.class);
+            StaffForms.Refund form) {
         return transactions.change(org, () -> {
             keys.once(org, "refund " + id, key, () -> {
                 refunds.refund(org, id, form.amount(), form.note());

@@ -6,9 +6,9 @@ import io.penstock.billing.entitlement.LimitOverride;
 import io.penstock.billing.entitlement.Overrides;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.subscription.PlanChanges;
-import io.penstock.billing.web.Bodies;
 import io.penstock.billing.web.Page;
 import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
@@ -17,14 +17,15 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.MediaType;
 
 /** Staff routes for tenants, their standing, plan and limits. The control plane checks the staff role and audits. */
+@Consumes(MediaType.WILDCARD)
 @Path("/internal/v1")
 @Produces("application/json")
 @RunOnVirtualThread
 public class TenantResource {
     private final Transactions transactions;
-    private final Bodies bodies;
     private final Customers customers;
     private final Tenants tenants;
     private final Dunning dunning;
@@ -33,14 +34,12 @@ public class TenantResource {
 
     TenantResource(
             Transactions transactions,
-            Bodies bodies,
             Customers customers,
             Tenants tenants,
             Dunning dunning,
             PlanChanges plans,
             Overrides overrides) {
         this.transactions = transactions;
-        this.bodies = bodies;
         this.customers = customers;
         this.tenants = tenants;
         this.dunning = dunning;
@@ -74,36 +73,32 @@ public class TenantResource {
 
     @POST
     @Path("/staff/tenants/{org}/actions/suspend")
-    public Tenants.Tenant suspend(@PathParam("org") String org, byte[] body) {
-        StaffForms.Suspend form = bodies.read(body, StaffForms.Suspend.class);
+    public Tenants.Tenant suspend(@PathParam("org") String org, StaffForms.Suspend form) {
         return changeAndShow(org, () -> dunning.suspend(org, form.reason()));
     }
 
     @POST
     @Path("/staff/tenants/{org}/actions/restore")
-    public Tenants.Tenant restore(@PathParam("org") String org, byte[] body) {
-        bodies.read(body, StaffForms.Note.class);
+    public Tenants.Tenant restore(@PathParam("org") String org, StaffForms.Note form) {
         return changeAndShow(org, () -> dunning.restore(org));
     }
 
     @POST
     @Path("/staff/tenants/{org}/actions/verify-tax-id")
-    public Tenants.Tenant verifyTaxId(@PathParam("org") String org, byte[] body) {
-        bodies.read(body, StaffForms.Note.class);
+    public Tenants.Tenant verifyTaxId(@PathParam("org") String org, StaffForms.Note form) {
         return changeAndShow(org, () -> customers.verifyTaxId(org));
     }
 
     @PUT
     @Path("/staff/tenants/{org}/plan")
-    public Tenants.Tenant putPlan(@PathParam("org") String org, byte[] body) {
-        StaffForms.Plan form = bodies.read(body, StaffForms.Plan.class);
+    public Tenants.Tenant putPlan(@PathParam("org") String org, StaffForms.Plan form) {
         return changeAndShow(org, () -> plans.assign(org, form.plan()));
     }
 
     @PUT
     @Path("/staff/tenants/{org}/overrides/{limit}")
-    public LimitOverride putOverride(@PathParam("org") String org, @PathParam("limit") String limit, byte[] body) {
-        StaffForms.Limit form = bodies.read(body, StaffForms.Limit.class);
+    public LimitOverride putOverride(
+            @PathParam("org") String org, @PathParam("limit") String limit, StaffForms.Limit form) {
         LimitOverride override = new LimitOverride(limit, form.value(), form.expiresAt(), form.note());
         change(org, () -> overrides.put(org, override));
         return override;

@@ -3,15 +3,16 @@ package io.penstock.billing.subscription;
 import io.penstock.billing.catalog.PlanVersion;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.store.Transactions;
-import io.penstock.billing.web.Bodies;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.NotNull;
+import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.time.Duration;
 import java.time.Instant;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /** Lets the control plane compare an organisation's real use with another plan. */
+@Consumes(MediaType.WILDCARD)
 @Path("/internal/v1")
 @Produces("application/json")
 @RunOnVirtualThread
@@ -29,7 +31,6 @@ public class FitResource {
     private final Subscriptions subscriptions;
     private final Quotes quotes;
     private final Entitled entitled;
-    private final Bodies bodies;
 
     /** {@code limits} are the plan's with the organisation's overrides. */
     record Target(Map<String, Long> planLimits, Map<String, Long> limits) {}
@@ -44,14 +45,12 @@ public class FitResource {
             Customers customers,
             Subscriptions subscriptions,
             Quotes quotes,
-            Entitled entitled,
-            Bodies bodies) {
+            Entitled entitled) {
         this.transactions = transactions;
         this.customers = customers;
         this.subscriptions = subscriptions;
         this.quotes = quotes;
         this.entitled = entitled;
-        this.bodies = bodies;
     }
 
     @GET
@@ -68,8 +67,7 @@ public class FitResource {
 
     @PUT
     @Path("/orgs/{org}/subscription/in-use")
-    public Response measured(@PathParam("org") String org, byte[] body) {
-        Measured measured = bodies.read(body, Measured.class);
+    public Response measured(@PathParam("org") String org, Measured measured) {
         Receipt receipt = transactions.change(org, () -> {
             SubscriptionRow row = subscriptions.row(customers.get(org).orgId);
             row.inUse = measured.inUse();

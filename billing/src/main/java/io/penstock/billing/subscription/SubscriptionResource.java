@@ -9,13 +9,13 @@ import io.penstock.billing.invoice.Draft;
 import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.rating.StorageEstimate;
 import io.penstock.billing.store.Transactions;
-import io.penstock.billing.web.Bodies;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
 import io.penstock.support.web.Tagged;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.NotBlank;
+import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.PUT;
@@ -23,6 +23,7 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.MediaType;
 import jakarta.ws.rs.core.Response;
 import java.time.Instant;
 import java.util.List;
@@ -30,6 +31,7 @@ import java.util.regex.Pattern;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** An organisation's subscription, the preview of a change, and what storage costs on its plan. */
+@Consumes(MediaType.WILDCARD)
 @Path("/internal/v1")
 @Produces("application/json")
 @RunOnVirtualThread
@@ -44,7 +46,6 @@ public class SubscriptionResource {
     private final Quotes quotes;
     private final PlanChanges changes;
     private final Entitled entitled;
-    private final Bodies bodies;
     private final PlanWarnings warnings;
 
     record Choice(@NotBlank String plan) {}
@@ -88,7 +89,6 @@ public class SubscriptionResource {
             Quotes quotes,
             PlanChanges changes,
             Entitled entitled,
-            Bodies bodies,
             PlanWarnings warnings) {
         this.transactions = transactions;
         this.catalog = catalog;
@@ -98,7 +98,6 @@ public class SubscriptionResource {
         this.quotes = quotes;
         this.changes = changes;
         this.entitled = entitled;
-        this.bodies = bodies;
         this.warnings = warnings;
     }
 
@@ -111,8 +110,8 @@ public class SubscriptionResource {
 
     @PUT
     @Path("/orgs/{org}/subscription")
-    public RestResponse<View> put(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, byte[] body) {
-        changes.choose(org, bodies.read(body, Choice.class).plan(), ifMatch, subscriptions.now());
+    public RestResponse<View> put(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, Choice form) {
+        changes.choose(org, form.plan(), ifMatch, subscriptions.now());
         return get(org);
     }
 

@@ -9,17 +9,25 @@ import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.problem.ProblemException.InvalidParameter;
 import io.penstock.support.web.ApiJson;
-import jakarta.inject.Singleton;
 import jakarta.validation.Validator;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.core.MediaType;
+import jakarta.ws.rs.core.MultivaluedMap;
+import jakarta.ws.rs.ext.MessageBodyReader;
+import jakarta.ws.rs.ext.Provider;
 import java.io.IOException;
+import java.io.InputStream;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.Type;
 import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Reads request bodies strictly and checks their Bean Validation constraints. */
-@Singleton
-public class Bodies {
+/** Binds request bodies strictly to records and checks their Bean Validation constraints. */
+@Provider
+@Consumes({MediaType.APPLICATION_JSON, MediaType.WILDCARD})
+public class Bodies implements MessageBodyReader<Record> {
     private static final Pattern ELEMENT = Pattern.compile("\\.<[^>]*>");
 
     private final ObjectMapper json;
@@ -30,8 +38,25 @@ public class Bodies {
         this.validator = validator;
     }
 
+    @Override
+    public boolean isReadable(Class<?> type, Type generic, Annotation[] annotations, MediaType media) {
+        return type.isRecord();
+    }
+
+    @Override
+    public Record readFrom(
+            Class<Record> type,
+            Type generic,
+            Annotation[] annotations,
+            MediaType media,
+            MultivaluedMap<String, String> headers,
+            InputStream in)
+            throws IOException {
+        return read(in.readAllBytes(), type);
+    }
+
     /** A missing body counts as an empty object. */
-    public <T> T read(byte[] body, Class<T> type) {
+    private <T> T read(byte[] body, Class<T> type) {
         T value = parse(ApiJson.orEmpty(body), type);
         if (value == null) {
             throw ProblemException.of(ErrorCode.INVALID_REQUEST, "The body must be a JSON object.");
