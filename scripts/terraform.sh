@@ -34,7 +34,7 @@ run_terraform() {
   esac
   [ -e "$STACK_JAR" ] || die "nothing is built yet: run ./penstock up first."
   . "$ROOT/scripts/tools.sh"
-  CHECKPOINT_DISABLE=1 version_at_least 1.11 terraform version || require terraform go
+  require terraform go
   build_provider
   write_cli_config "$home/terraform.tfrc"
   if [ -z "${PENSTOCK_TOKEN:-}" ]; then
