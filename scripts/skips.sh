@@ -44,5 +44,5 @@ finish_run() {
   rest="Left out: ${omitted//;/; }.${4:+ Suites not run: ${4# }.}"
   [ -z "$failed" ] || die "failed: ${failed# }. $rest"
   rm -r "$LOGS"
-  say "Passed after $((SECONDS / 60)) min $((SECONDS % 60)) s: ${3//+/ }. $rest"
+  say "Passed after $((SECONDS / 60)) min $((SECONDS % 60)) s. Asked for: ${3//+/ }. $rest"
 }
