@@ -35,8 +35,6 @@ install_browser() { require chromium; }
 
 install_fault_tools() { require $(fault_tools); }
 
-install_shellcheck() { require shellcheck; }
-
 # Client libraries of the end-to-end tests: JavaScript beside the browser driver, Python in an environment of its own.
 install_clients() {
   require node python
