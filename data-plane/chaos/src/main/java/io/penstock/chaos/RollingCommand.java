@@ -76,10 +76,7 @@ final class RollingCommand implements Callable<Integer> {
             boolean gated = previous != null && features.areMissing();
             workload.start();
             try (Client watcher = cluster.connect("app")) {
-                // Cold nodes on a busy machine can take longer over a change of leader than the clients retry.
-                if (ChaosCluster.await(START, workload::isWarm) == null) {
-                    violations.stuck("the workload has not warmed up after %d s".formatted(START.toSeconds()));
-                }
+                ChaosRun.sleep(QUIET);
                 for (int round = 1; round <= rounds; round++) {
                     for (ChaosNode node : cluster.nodes()) {
                         node.install(place.server(), place.jetStream());

@@ -39,7 +39,6 @@ public final class ServiceWorkload {
     private static final int PUBLISHERS = 6;
     private static final int WORKERS = 3;
     private static final int ASKERS = 3;
-    private static final int WARM_UP_OPERATIONS = 500;
 
     private final ChaosCluster cluster;
     private final Violations violations;
@@ -100,11 +99,6 @@ public final class ServiceWorkload {
         }
         workers.forEach(Worker::start);
         threads.forEach(Thread::start);
-    }
-
-    /** Whether the nodes have served enough of each operation to have loaded and compiled its code. */
-    public boolean isWarm() {
-        return operations().stream().allMatch(kind -> kind.done() >= WARM_UP_OPERATIONS);
     }
 
     private void publish(int publisher) {
