@@ -3,6 +3,7 @@ package io.penstock.benchmarks;
 import io.penstock.benchmarks.client.ApiConnection;
 import io.penstock.benchmarks.client.Latencies;
 import io.penstock.benchmarks.client.RequestLoad;
+import io.penstock.benchmarks.process.Node;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

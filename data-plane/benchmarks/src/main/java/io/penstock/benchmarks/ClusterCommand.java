@@ -4,6 +4,8 @@ import io.penstock.benchmarks.NatsBench.Figures;
 import io.penstock.benchmarks.Report.Round;
 import io.penstock.benchmarks.client.Api;
 import io.penstock.benchmarks.client.ApiConnection;
+import io.penstock.benchmarks.process.Cluster;
+import io.penstock.benchmarks.process.Node;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

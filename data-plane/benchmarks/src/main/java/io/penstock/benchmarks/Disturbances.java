@@ -2,6 +2,7 @@ package io.penstock.benchmarks;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.benchmarks.client.RequestLoad;
+import io.penstock.benchmarks.process.Programs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;

@@ -1,5 +1,8 @@
 package io.penstock.benchmarks;
 
+import io.penstock.benchmarks.process.Node;
+import io.penstock.benchmarks.process.Proc;
+import io.penstock.benchmarks.process.Programs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.regex.Matcher;

@@ -2,6 +2,7 @@ package io.penstock.benchmarks;
 
 import io.penstock.benchmarks.NatsBench.Figures;
 import io.penstock.benchmarks.Report.Round;
+import io.penstock.benchmarks.process.ServerProcess;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

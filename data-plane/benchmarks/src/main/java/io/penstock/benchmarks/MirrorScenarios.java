@@ -7,6 +7,8 @@ import io.penstock.benchmarks.Report.Round;
 import io.penstock.benchmarks.client.Api;
 import io.penstock.benchmarks.client.ApiConnection;
 import io.penstock.benchmarks.client.RequestLoad;
+import io.penstock.benchmarks.process.Cluster;
+import io.penstock.benchmarks.process.Node;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

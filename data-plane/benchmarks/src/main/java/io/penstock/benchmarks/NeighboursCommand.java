@@ -1,5 +1,7 @@
 package io.penstock.benchmarks;
 
+import io.penstock.benchmarks.process.Cluster;
+import io.penstock.benchmarks.process.Node;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,6 +3,8 @@ package io.penstock.benchmarks;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.benchmarks.client.Api;
 import io.penstock.benchmarks.client.ApiConnection;
+import io.penstock.benchmarks.process.Node;
+import io.penstock.benchmarks.process.ServerProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -5,6 +5,8 @@ import io.penstock.benchmarks.client.Api;
 import io.penstock.benchmarks.client.ApiConnection;
 import io.penstock.benchmarks.client.BoundedRequests;
 import io.penstock.benchmarks.client.Latencies;
+import io.penstock.benchmarks.process.Cluster;
+import io.penstock.benchmarks.process.Node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

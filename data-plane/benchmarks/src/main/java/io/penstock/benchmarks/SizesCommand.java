@@ -1,5 +1,8 @@
 package io.penstock.benchmarks;
 
+import io.penstock.benchmarks.process.Cluster;
+import io.penstock.benchmarks.process.Node;
+import io.penstock.benchmarks.process.ServerProcess;
 import io.penstock.benchmarks.sizes.Copies;
 import io.penstock.benchmarks.sizes.Operator;
 import io.penstock.benchmarks.sizes.PlanLimits;

@@ -1,5 +1,6 @@
 package io.penstock.benchmarks;
 
+import io.penstock.benchmarks.process.ServerProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

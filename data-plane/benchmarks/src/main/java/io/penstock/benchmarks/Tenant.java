@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.benchmarks.client.Api;
 import io.penstock.benchmarks.client.ApiConnection;
 import io.penstock.benchmarks.client.RequestLoad;
+import io.penstock.benchmarks.process.Node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;

@@ -1,4 +1,4 @@
-package io.penstock.benchmarks;
+package io.penstock.benchmarks.process;
 
 import io.penstock.benchmarks.client.Api;
 import io.penstock.benchmarks.client.ApiConnection;
@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
 /** One node alone, or several in as many zones, made by configuration files. */
-final class Cluster implements AutoCloseable {
+public final class Cluster implements AutoCloseable {
     private static final long FORM_SECONDS = 60;
     private static final long POLL_NANOS = 20_000_000L;
 
@@ -23,11 +23,11 @@ final class Cluster implements AutoCloseable {
     }
 
     /** Starts three nodes with this in their jetstream block, and waits until a stream can be made. */
-    static Cluster start(Path executable, String jetStream) throws IOException, InterruptedException {
+    public static Cluster start(Path executable, String jetStream) throws IOException, InterruptedException {
         return start(executable, 3, new Node.Settings(jetStream, "", Map.of()));
     }
 
-    static Cluster start(Path executable, int size, Node.Settings settings) throws IOException, InterruptedException {
+    public static Cluster start(Path executable, int size, Node.Settings settings) throws IOException, InterruptedException {
         Cluster cluster = new Cluster(Files.createTempDirectory("penstock-bench-"));
         // Who interrupts a measurement leaves nothing behind.
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::abandon));
@@ -80,7 +80,7 @@ final class Cluster implements AutoCloseable {
     }
 
     /** Waits until these say that they are ready; the time it took, in nanoseconds. */
-    long awaitHealthy(List<Node> which, long limitSeconds) throws IOException {
+    public long awaitHealthy(List<Node> which, long limitSeconds) throws IOException {
         long begin = System.nanoTime();
         for (Node node : which) {
             while (!node.healthy()) {
@@ -97,11 +97,11 @@ final class Cluster implements AutoCloseable {
         return System.nanoTime() - begin;
     }
 
-    List<Node> nodes() {
+    public List<Node> nodes() {
         return nodes;
     }
 
-    Node node(String name) throws IOException {
+    public Node node(String name) throws IOException {
         return nodes.stream()
                 .filter(n -> n.name().equals(name))
                 .findFirst()
@@ -109,7 +109,7 @@ final class Cluster implements AutoCloseable {
     }
 
     /** CPU time of all nodes. */
-    long cpuNanos() throws IOException {
+    public long cpuNanos() throws IOException {
         long sum = 0;
         for (Node node : nodes) {
             sum += Proc.cpuNanos(node.pid());

@@ -1,14 +1,14 @@
-package io.penstock.benchmarks;
+package io.penstock.benchmarks.process;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
 /** Runs other programs to their end. */
-final class Programs {
+public final class Programs {
     private Programs() {}
 
     /** Returns the output; throws it when the program fails. */
-    static String run(String... command) throws IOException, InterruptedException {
+    public static String run(String... command) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().put("NATS_CONTEXT", "");
         Process process = builder.start();

@@ -1,4 +1,4 @@
-package io.penstock.benchmarks;
+package io.penstock.benchmarks.process;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** A node of a cluster under measurement: stopped and started again with what it has on disk. */
-final class Node {
+public final class Node {
     private static final long STOP_SECONDS = 120;
 
     /**
@@ -21,8 +21,8 @@ final class Node {
      * @param jetStream goes into the jetstream block
      * @param configuration goes to the top level of the file
      */
-    record Settings(String jetStream, String configuration, Map<String, String> environment) {
-        static final Settings NONE = new Settings("", "", Map.of());
+    public record Settings(String jetStream, String configuration, Map<String, String> environment) {
+        public static final Settings NONE = new Settings("", "", Map.of());
     }
 
     private final Path executable;
@@ -34,7 +34,7 @@ final class Node {
     private final Settings settings;
     private Process process;
 
-    Node(Path executable, Path folder, String name, Settings settings) throws IOException {
+    public Node(Path executable, Path folder, String name, Settings settings) throws IOException {
         this.settings = settings;
         this.executable = executable;
         this.folder = folder;
@@ -42,7 +42,7 @@ final class Node {
     }
 
     /** Writes the file that makes it part of a cluster. */
-    void configure(int route, List<Integer> routes) throws IOException {
+    public void configure(int route, List<Integer> routes) throws IOException {
         String addresses =
                 routes.stream().map(r -> "\"nats-route://127.0.0.1:" + r + '"').collect(Collectors.joining(", "));
         Files.writeString(folder.resolve(name + ".conf"), """
@@ -66,7 +66,7 @@ final class Node {
     }
 
     /** Writes the file of a node that is alone. */
-    void configureAlone() throws IOException {
+    public void configureAlone() throws IOException {
         Files.writeString(folder.resolve(name + ".conf"), """
                 listen: "127.0.0.1:%d"
                 http: "127.0.0.1:%d"
@@ -77,7 +77,7 @@ final class Node {
                         port, monitor, store(), settings.jetStream(), settings.configuration()));
     }
 
-    void start() throws IOException {
+    public void start() throws IOException {
         ProcessBuilder builder = new ProcessBuilder(
                         executable.toString(),
                         "-c",
@@ -89,7 +89,7 @@ final class Node {
     }
 
     /** Lets it end in order, or kills it. */
-    void stop(boolean kill) {
+    public void stop(boolean kill) {
         if (process == null) {
             return;
         }
@@ -110,11 +110,11 @@ final class Node {
     }
 
     /** Whether it says that it is ready: it listens, and everything it has is up to date. */
-    boolean healthy() throws IOException {
+    public boolean healthy() throws IOException {
         return healthy("");
     }
 
-    boolean healthy(String query) throws IOException {
+    public boolean healthy(String query) throws IOException {
         if (!process.isAlive()) {
             throw new IOException(name + " has ended; the end of its log:\n" + tail());
         }
@@ -132,7 +132,7 @@ final class Node {
         }
     }
 
-    String tail() {
+    public String tail() {
         try {
             List<String> lines = Files.readAllLines(log());
             return String.join("\n", lines.subList(Math.max(0, lines.size() - 20), lines.size()));
@@ -141,32 +141,32 @@ final class Node {
         }
     }
 
-    Path log() {
+    public Path log() {
         return folder.resolve(name + ".log");
     }
 
-    Path store() {
+    public Path store() {
         return folder.resolve(name + ".store");
     }
 
-    String name() {
+    public String name() {
         return name;
     }
 
-    int port() {
+    public int port() {
         return port;
     }
 
     /** A free port, which replaces {@code @LEAF_PORT@} in the configuration of a cluster's node. */
-    int leafPort() {
+    public int leafPort() {
         return leafPort;
     }
 
-    String url() {
+    public String url() {
         return "nats://127.0.0.1:" + port;
     }
 
-    long pid() {
+    public long pid() {
         return process.pid();
     }
 }

@@ -1,4 +1,4 @@
-package io.penstock.benchmarks;
+package io.penstock.benchmarks.process;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -6,14 +6,14 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** What the kernel tells of a process. */
-final class Proc {
+public final class Proc {
     /** Clock ticks a second in /proc; fixed by the kernel's ABI. */
     private static final long TICKS = 100;
 
     private Proc() {}
 
     /** User and system time used so far, in nanoseconds; resolution 10 ms. */
-    static long cpuNanos(long pid) throws IOException {
+    public static long cpuNanos(long pid) throws IOException {
         String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
         List<String> fields = List.of(stat.substring(stat.lastIndexOf(')') + 2).split(" "));
         long ticks = Long.parseLong(fields.get(11)) + Long.parseLong(fields.get(12));
@@ -21,33 +21,33 @@ final class Proc {
     }
 
     /** Resident memory in MiB. */
-    static long residentMib(long pid) throws IOException {
+    public static long residentMib(long pid) throws IOException {
         return status(pid, "VmRSS:") / 1024;
     }
 
     /** The most that was ever resident, in MiB. */
-    static long peakResidentMib(long pid) throws IOException {
+    public static long peakResidentMib(long pid) throws IOException {
         return status(pid, "VmHWM:") / 1024;
     }
 
-    static long threads(long pid) throws IOException {
+    public static long threads(long pid) throws IOException {
         return status(pid, "Threads:");
     }
 
     /** Open file descriptors. */
-    static long descriptors(long pid) throws IOException {
+    public static long descriptors(long pid) throws IOException {
         try (var files = Files.list(Path.of("/proc/" + pid + "/fd"))) {
             return files.count();
         }
     }
 
     /** Bytes that the process has read with system calls, also from the page cache and from sockets. */
-    static long readChars(long pid) throws IOException {
+    public static long readChars(long pid) throws IOException {
         return field(pid, "io", "rchar:");
     }
 
     /** The same for writes. */
-    static long writtenChars(long pid) throws IOException {
+    public static long writtenChars(long pid) throws IOException {
         return field(pid, "io", "wchar:");
     }
 

@@ -1,4 +1,4 @@
-package io.penstock.benchmarks;
+package io.penstock.benchmarks.process;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -13,7 +13,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.concurrent.locks.LockSupport;
 
 /** A server under measurement: its process, port and the CPU time it has used. */
-final class ServerProcess implements AutoCloseable {
+public final class ServerProcess implements AutoCloseable {
     private static final long START_LIMIT_NANOS = 30_000_000_000L;
     private static final long POLL_NANOS = 500_000;
 
@@ -30,7 +30,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** Starts a server with this configuration and waits for its port. */
-    static ServerProcess start(Path executable, String configuration) throws IOException {
+    public static ServerProcess start(Path executable, String configuration) throws IOException {
         int port = freePort();
         Path folder = Files.createTempDirectory("penstock-bench-");
         Path file = folder.resolve("server.conf");
@@ -55,25 +55,25 @@ final class ServerProcess implements AutoCloseable {
         return new ServerProcess(process, port, folder, System.nanoTime() - begin);
     }
 
-    int port() {
+    public int port() {
         return port;
     }
 
-    String url() {
+    public String url() {
         return "nats://127.0.0.1:" + port;
     }
 
     /** Time from fork to the first accepted connection. */
-    long startNanos() {
+    public long startNanos() {
         return startNanos;
     }
 
     /** User and system time used so far, in nanoseconds; resolution 10 ms. */
-    long cpuNanos() throws IOException {
+    public long cpuNanos() throws IOException {
         return Proc.cpuNanos(process.pid());
     }
 
-    void awaitLog(String text) throws IOException {
+    public void awaitLog(String text) throws IOException {
         long begin = System.nanoTime();
         while (!Files.readString(folder.resolve("server.log")).contains(text)) {
             if (System.nanoTime() - begin > START_LIMIT_NANOS) {
@@ -84,7 +84,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** Resident memory in MiB. */
-    long residentMib() throws IOException {
+    public long residentMib() throws IOException {
         return Proc.residentMib(process.pid());
     }
 
@@ -96,7 +96,7 @@ final class ServerProcess implements AutoCloseable {
     }
 
     /** One file after the other: a list of those of 100,000 streams does not fit into this process. */
-    static void deleteAll(Path folder) throws IOException {
+    public static void deleteAll(Path folder) throws IOException {
         Files.walkFileTree(folder, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
@@ -115,7 +115,7 @@ final class ServerProcess implements AutoCloseable {
         });
     }
 
-    static int freePort() throws IOException {
+    public static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         }

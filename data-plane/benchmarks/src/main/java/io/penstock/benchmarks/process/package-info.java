@@ -1,0 +1,2 @@
+/** The server processes under measurement. */
+package io.penstock.benchmarks.process;
