@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
             ClusterCommand.class,
             CatchUpCommand.class,
             EdgeCommand.class,
+            LatencyCommand.class,
             ShapesCommand.class,
             SizesCommand.class,
             NeighboursCommand.class,

@@ -75,11 +75,7 @@ final class Tenant implements AutoCloseable {
 
     /** Asks the JetStream API; an error in the answer is thrown. */
     JsonNode ask(String subject, String body) throws IOException, InterruptedException {
-        JsonNode answer = api.ask(subject, body.getBytes(StandardCharsets.UTF_8));
-        if (answer.has("error")) {
-            throw new IOException(subject + " failed: " + answer.get("error"));
-        }
-        return answer;
+        return api.require(subject, body);
     }
 
     RequestLoad.Request apiRequest(String subject, String body) {

@@ -53,6 +53,15 @@ public final class Api {
         return request("$JS.API." + subject, body, LIMIT_SECONDS);
     }
 
+    /** Asks once and throws an error that the answer holds. */
+    public JsonNode require(String subject, String body) throws IOException, InterruptedException {
+        JsonNode answer = ask(subject, body.getBytes(StandardCharsets.UTF_8));
+        if (answer.has("error")) {
+            throw new IOException(subject + " failed: " + answer.get("error"));
+        }
+        return answer;
+    }
+
     /** A request to any subject, for callers that repeat it: a missing node when no answer comes within a second. */
     public JsonNode attempt(String subject, byte[] body) throws InterruptedException {
         try {

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -31,6 +32,15 @@ public final class ApiConnection implements AutoCloseable {
         void answered(int status, byte[] body);
     }
 
+    /** Receives the messages that answer no request, on the connection's thread. */
+    public interface Listener {
+        /**
+         * @param reply the reply subject, or empty
+         * @param body valid only during the call; the status line if there is a status
+         */
+        void received(int status, String reply, ByteBuffer body) throws IOException;
+    }
+
     private static final byte[] LINE = {'\r', '\n'};
     private static final long PONG_SECONDS = 60;
     private static final int BUFFER = 256 << 10;
@@ -47,6 +57,7 @@ public final class ApiConnection implements AutoCloseable {
     /** True for each PONG, false once the connection is lost. */
     private final BlockingQueue<Boolean> pongs = new LinkedBlockingQueue<>();
 
+    private volatile Listener listener;
     private volatile boolean lost;
     private volatile String error = "";
 
@@ -92,7 +103,29 @@ public final class ApiConnection implements AutoCloseable {
         return connection;
     }
 
-    private void send(String text) throws IOException {
+    /** Subscribes the connection's only listener. The subject must not start with an underscore. */
+    public void listen(String subject, Listener listener) throws IOException {
+        this.listener = listener;
+        send("SUB " + subject + " 2\r\n");
+    }
+
+    /** Buffers protocol bytes until the next {@link #flush}. */
+    public void write(byte[]... parts) throws IOException {
+        synchronized (out) {
+            for (byte[] part : parts) {
+                out.write(part);
+            }
+        }
+    }
+
+    public void flush() throws IOException {
+        synchronized (out) {
+            out.flush();
+        }
+    }
+
+    /** Sends protocol lines. */
+    public void send(String text) throws IOException {
         synchronized (out) {
             out.write(text.getBytes(StandardCharsets.ISO_8859_1));
             flushElsewhere();
@@ -205,6 +238,8 @@ public final class ApiConnection implements AutoCloseable {
         int headers = withHeaders ? (int) number(afterBlank(afterBlank(end) - 1)) : 0;
         int subject = at + (withHeaders ? "HMSG " : "MSG ").length();
         long id = input[subject] == '_' ? number(subject + inbox.length()) : 0;
+        Listener receiver = id == 0 ? listener : null;
+        String reply = receiver == null ? "" : reply(subject, withHeaders ? afterBlank(end) - 1 : end);
         at = end + LINE.length;
         while (filled - at < size + LINE.length) {
             fill();
@@ -216,9 +251,25 @@ public final class ApiConnection implements AutoCloseable {
         if (answer != null) {
             answer.answered(
                     status, status == 0 ? Arrays.copyOfRange(input, start + headers, start + size) : firstLine(start));
+        } else if (receiver != null) {
+            receiver.received(
+                    status,
+                    reply,
+                    status == 0
+                            ? ByteBuffer.wrap(input, start + headers, size - headers)
+                            : ByteBuffer.wrap(firstLine(start)));
         } else if (id == 0) {
             deliveries.incrementAndGet();
         }
+    }
+
+    /** The field before the first size is the reply subject, unless it directly follows the subject. */
+    private String reply(int subject, int sizeEnd) {
+        int end = afterBlank(sizeEnd) - 1;
+        int start = afterBlank(end);
+        return afterBlank(start - 1) == subject
+                ? ""
+                : new String(input, start, end - start, StandardCharsets.ISO_8859_1);
     }
 
     private byte[] firstLine(int start) {
@@ -269,9 +320,7 @@ public final class ApiConnection implements AutoCloseable {
 
     /** Sends what waits, and reads more behind what is not used yet. */
     private void fill() throws IOException {
-        synchronized (out) {
-            out.flush();
-        }
+        flush();
         System.arraycopy(input, at, input, 0, filled - at);
         filled -= at;
         at = 0;

@@ -51,6 +51,11 @@ public final class Proc {
         return field(pid, "io", "wchar:");
     }
 
+    /** Bytes of the page cache that the process has dirtied: the kernel's write_bytes. */
+    public static long writeBytes(long pid) throws IOException {
+        return field(pid, "io", "write_bytes:");
+    }
+
     private static long status(long pid, String key) throws IOException {
         return field(pid, "status", key);
     }

@@ -1,0 +1,137 @@
+package io.penstock.benchmarks;
+
+import io.penstock.benchmarks.latency.NatsTarget;
+import io.penstock.benchmarks.latency.OpenLoop;
+import io.penstock.benchmarks.latency.Phase;
+import io.penstock.benchmarks.latency.Results;
+import io.penstock.benchmarks.latency.Target;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/** Latency of a replicated stream, on fresh nodes and then at several rates. */
+@Command(
+        name = "latency",
+        mixinStandardHelpOptions = true,
+        showDefaultValues = true,
+        description = {
+            "Three fresh nodes, one stream with three replicas, 1 KiB, open loop: from the intended send time to delivery.",
+            "Each side has its defaults, so only ours syncs to disk before it acknowledges."
+        })
+final class LatencyCommand implements Callable<Integer> {
+    private static final int MAX_RATE = 500_000;
+    private static final int MAX_SECONDS = 3_600;
+
+    private enum Broker {
+        OURS("Penstock"),
+        REFERENCE("nats-server");
+
+        private final String label;
+
+        Broker(String label) {
+            this.label = label;
+        }
+    }
+
+    @Spec
+    private CommandSpec command;
+
+    @Mixin
+    private Servers servers;
+
+    @Option(names = {"--side", "--sides"}, split = ",", defaultValue = "ours,reference", description = "Any of ours and reference.")
+    private List<Broker> sides;
+
+    @Option(names = "--cold", defaultValue = "30", description = "Seconds of the cold phase; 0 skips it.")
+    private int coldSeconds;
+
+    @Option(names = "--cold-rate", defaultValue = "5000", description = "Messages a second in the cold phase.")
+    private int coldRate;
+
+    @Option(names = "--warm", defaultValue = "8", description = "Seconds at each warm rate; 0 skips them.")
+    private int warmSeconds;
+
+    @Option(names = "--rates", split = ",", defaultValue = "1000,5000,10000,20000", description = "Warm rates, in this order.")
+    private List<Integer> rates;
+
+    @Option(names = "--per-second", description = "Prints a line for each second after a phase.")
+    private boolean perSecond;
+
+    @Option(names = "--via-follower", description = "NATS clients connect to a follower instead of the leader.")
+    private boolean viaFollower;
+
+    @Option(names = "--no-acks", description = "The NATS consumer does not acknowledge messages.")
+    private boolean noAcks;
+
+    @Option(names = "--fsync", description = "The reference syncs every write to disk too.")
+    private boolean fsync;
+
+    private final Results results = new Results();
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        List<Phase> phases = phases();
+        warmClient(Broker.REFERENCE, 2);
+        List<Broker> order = new ArrayList<>(sides);
+        for (int round = 0; round < servers.rounds(); round++) {
+            for (Broker side : order) {
+                measure(side, phases);
+            }
+            Collections.rotate(order, -1);
+        }
+        results.print();
+        return results.faultless() ? 0 : 1;
+    }
+
+    private List<Phase> phases() {
+        List<Phase> phases = new ArrayList<>(List.of(new Phase(true, coldRate, coldSeconds)));
+        rates.forEach(rate -> phases.add(new Phase(false, rate, warmSeconds)));
+        phases.removeIf(phase -> phase.seconds() == 0);
+        if (phases.isEmpty()
+                || phases.stream().anyMatch(p -> p.rate() < 1 || p.rate() > MAX_RATE || p.seconds() < 0 || p.seconds() > MAX_SECONDS)) {
+            throw new ParameterException(
+                    command.commandLine(),
+                    "rates must be from 1 to " + MAX_RATE + "; --cold and --warm from 0 to " + MAX_SECONDS + ", and not both 0");
+        }
+        return phases;
+    }
+
+    /** Lets the JIT compile the client against a single node that is then discarded. */
+    private void warmClient(Broker side, int seconds) throws IOException, InterruptedException {
+        OpenLoop loop = new OpenLoop();
+        try (Target target = start(side, 1, loop)) {
+            for (int i = 0; i < seconds; i++) {
+                loop.run(target, new Phase(false, 20_000, 1));
+            }
+        }
+    }
+
+    private void measure(Broker side, List<Phase> phases) throws InterruptedException {
+        OpenLoop loop = new OpenLoop();
+        System.gc();
+        try (Target target = start(side, 3, loop)) {
+            for (Phase phase : phases) {
+                results.add(phase, side.label, loop.run(target, phase), perSecond);
+            }
+        } catch (IOException e) {
+            results.fail(side.label, e.toString());
+        }
+    }
+
+    private Target start(Broker side, int size, OpenLoop loop) throws IOException, InterruptedException {
+        return NatsTarget.start(
+                servers.executable(side == Broker.OURS ? Side.OURS : Side.REFERENCE),
+                size,
+                fsync && size > 1 ? "sync_interval: always" : "",
+                new NatsTarget.Clients(viaFollower, !noAcks),
+                loop);
+    }
+}
