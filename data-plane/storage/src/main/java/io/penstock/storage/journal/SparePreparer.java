@@ -15,10 +15,12 @@ import org.slf4j.LoggerFactory;
  */
 final class SparePreparer {
     private static final Logger LOG = LoggerFactory.getLogger(SparePreparer.class);
-    private static final int PIECE_BYTES = 1 << 20;
+    static final int PAGE_BYTES = 4 << 10;
 
-    /** Forced so often, so that nobody else's force has much to wait for. */
-    private static final int PIECES_A_FORCE = 4;
+    /** The file is forced in steps of this size, because a force of the journal waits for the step under way. */
+    private static final int STEP_BYTES = 256 << 10;
+
+    private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(PAGE_BYTES);
 
     /** With fewer segments' worth of free space none is prepared. */
     private static final int ROOM_SEGMENTS = 16;
@@ -96,22 +98,28 @@ final class SparePreparer {
     }
 
     private boolean write(Path path) throws IOException {
-        ByteBuffer zeros = ByteBuffer.allocateDirect(Math.min(PIECE_BYTES, bytes));
         try (DiskFile target = disk.open(path)) {
-            int pieces = 0;
-            for (int at = 0; at < bytes; at += zeros.limit()) {
+            for (int at = 0; at < bytes; at += STEP_BYTES) {
                 if (closed()) {
                     return false;
                 }
-                zeros.clear().limit(Math.min(zeros.capacity(), bytes - at));
-                target.writeFully(zeros, at);
-                if (++pieces % PIECES_A_FORCE == 0) {
-                    target.force();
-                }
+                writeZeros(target, at, Math.min(bytes, at + STEP_BYTES));
+                target.force();
             }
-            target.force();
         }
         return true;
+    }
+
+    /**
+     * Fills a range a page at a time. Linux caches a larger write in a large folio, and each small write into that folio
+     * then counts for all of it in the process's {@code write_bytes}.
+     */
+    static void writeZeros(DiskFile file, long from, long to) throws IOException {
+        ByteBuffer zeros = ZEROS.duplicate();
+        for (long at = from; at < to; at += zeros.limit()) {
+            zeros.clear().limit((int) Math.min(PAGE_BYTES - at % PAGE_BYTES, to - at));
+            file.writeFully(zeros, at);
+        }
     }
 
     private void drop(Path path) {
