@@ -21,6 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 final class AckProbe implements AutoCloseable {
     private static final long PAUSE_NANOS = 1_000_000;
     private static final long LIMIT_SECONDS = 30;
+    private static final int SUSPEND = 's';
 
     /** @param failed publishes that were refused or not answered */
     record Waits(long count, long failed, double p99Millis, double longestMillis) {}
@@ -71,12 +72,18 @@ final class AckProbe implements AutoCloseable {
                 Double.parseDouble(fields[3]));
     }
 
+    /** Stops publishing until the next {@link #take}. */
+    void suspend() throws IOException {
+        process.getOutputStream().write(SUSPEND);
+        process.getOutputStream().flush();
+    }
+
     @Override
     public void close() {
         process.destroyForcibly().onExit().join();
     }
 
-    /** Prints the waits so far for each byte on standard input. Ends when its parent does. */
+    /** Prints the waits so far for each line on standard input. Ends when its parent does. */
     public static void main(String[] args) throws IOException, InterruptedException {
         ProcessHandle parent = ProcessHandle.current().parent().orElseThrow();
         var _ = parent.onExit().thenRun(() -> Runtime.getRuntime().halt(0));
@@ -87,7 +94,11 @@ final class AckProbe implements AutoCloseable {
                 long begin = System.nanoTime();
                 failed += publish(connection) ? 0 : 1;
                 waits.add(System.nanoTime() - begin);
-                if (System.in.available() > 0 && System.in.read() >= 0) {
+                if (System.in.available() > 0) {
+                    int command = System.in.read();
+                    while (command == SUSPEND) {
+                        command = System.in.read();
+                    }
                     System.out.println(waits.count() + " " + failed + " " + waits.at(0.99) + " " + waits.at(1));
                     waits = new Latencies();
                     failed = 0;

@@ -29,6 +29,8 @@ final class NeighboursCommand implements Callable<Integer> {
 
     private record Round(AckProbe.Waits quiet, AckProbe.Waits busy) {}
 
+    private record Server(Side side, AckProbe probe, Disturbances free, Disturbances limited) {}
+
     @Mixin
     private Servers servers;
 
@@ -62,73 +64,87 @@ final class NeighboursCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         List<Disturbances.Case> cases = selection.of(Disturbances.CASES, Disturbances.Case::name);
-        boolean whole = true;
-        for (Side side : sides) {
-            List<Disturbances.Case> own = cases.stream()
-                    .filter(each -> side == Side.OURS || !each.limited())
-                    .toList();
-            whole &= own.isEmpty() || measure(side, own);
-        }
+        boolean whole = startAndMeasure(cases, new ArrayList<>());
         print();
         return whole ? 0 : 1;
     }
 
-    /** Returns whether every case ran and every publish of the quiet account was stored. */
-    private boolean measure(Side side, List<Disturbances.Case> cases) throws IOException, InterruptedException {
-        String limits = cases.stream().anyMatch(Disturbances.Case::limited) ? "rate_limits { " + rateLimits + " }" : "";
+    /** Starts the next side and recurses. Returns whether every case ran and every quiet publish was stored. */
+    private boolean startAndMeasure(List<Disturbances.Case> cases, List<Server> started)
+            throws IOException, InterruptedException {
+        if (started.size() == sides.size()) {
+            return interleave(cases, started);
+        }
+        Side side = sides.get(started.size());
+        boolean withLimits = side == Side.OURS && cases.stream().anyMatch(Disturbances.Case::limited);
+        String accounts = Tenant.accounts(withLimits ? "rate_limits { " + rateLimits + " }" : "");
         String block = "sync_interval: " + (fsync ? "always" : "\"2m\"") + "\n" + (side == Side.OURS ? jetStream : "");
-        boolean whole = true;
-        try (Cluster cluster = Cluster.start(
-                servers.executable(side), 1, new Node.Settings(block, Tenant.accounts(limits), Map.of()))) {
+        try (Cluster cluster = Cluster.start(servers.executable(side), 1, new Node.Settings(block, accounts, Map.of()))) {
             Node node = cluster.nodes().getFirst();
             try (AckProbe probe = AckProbe.start(node, 1);
                     Tenant loud = new Tenant(node, Tenant.LOUD, 1);
                     Tenant limited = new Tenant(node, Tenant.LIMITED, 1)) {
-                Disturbances free = new Disturbances(loud, node.store(), servers.cli(), selection);
-                Disturbances held = new Disturbances(limited, node.store(), servers.cli(), selection);
                 Period.elapse(selection.seconds(5));
-                for (Disturbances.Case each : cases) {
-                    whole &= measure(side, each, each.limited() ? held : free, probe);
+                probe.suspend();
+                started.add(new Server(
+                        side,
+                        probe,
+                        new Disturbances(loud, node.store(), servers.cli(), selection),
+                        new Disturbances(limited, node.store(), servers.cli(), selection)));
+                return startAndMeasure(cases, started);
+            }
+        }
+    }
+
+    private boolean interleave(List<Disturbances.Case> cases, List<Server> started) throws InterruptedException {
+        boolean whole = true;
+        for (Disturbances.Case each : cases) {
+            for (int round = 0; round < servers.rounds(); round++) {
+                for (Server server : started) {
+                    try {
+                        whole &= (each.limited() && server.side() != Side.OURS) || measure(server, each);
+                    } catch (IOException e) {
+                        System.out.printf("%s on %s FAILED: %s%n", each.name(), Servers.plain(server.side()), e.getMessage());
+                        whole = false;
+                    }
                 }
             }
         }
         return whole;
     }
 
-    private boolean measure(Side side, Disturbances.Case each, Disturbances on, AckProbe probe)
-            throws InterruptedException {
-        long failed = 0;
+    /** One round. The probe runs only during it, so that the other side has the machine to itself. */
+    private boolean measure(Server server, Disturbances.Case each) throws IOException, InterruptedException {
+        AckProbe probe = server.probe();
+        Disturbances on = each.limited() ? server.limited() : server.free();
+        probe.take();
         try {
-            for (int round = 0; round < servers.rounds(); round++) {
-                each.prepare().run(on);
-                Period.elapse(selection.seconds(1));
-                probe.take();
-                Period.elapse(selection.seconds(2));
-                AckProbe.Waits quiet = probe.take();
-                long begin = System.nanoTime();
-                String done = each.work().run(on);
-                double seconds = (System.nanoTime() - begin) / 1e9;
-                Period.elapse(AFTERMATH);
-                AckProbe.Waits busy = probe.take();
-                failed += quiet.failed() + busy.failed();
-                rounds.computeIfAbsent(each.name(), _ -> new EnumMap<>(Side.class))
-                        .computeIfAbsent(side, _ -> new ArrayList<>())
-                        .add(new Round(quiet, busy));
-                System.err.printf(
-                        "%-18s %-9s longest %,8.1f ms, p99 %,7.2f ms, %d failed; in %.2f s: %s%n",
-                        each.name(),
-                        Servers.plain(side),
-                        busy.longestMillis(),
-                        busy.p99Millis(),
-                        busy.failed(),
-                        seconds,
-                        done);
-            }
-        } catch (IOException e) {
-            System.out.printf("%s on %s FAILED: %s%n", each.name(), Servers.plain(side), e.getMessage());
-            return false;
+            each.prepare().run(on);
+            Period.elapse(selection.seconds(1));
+            probe.take();
+            Period.elapse(selection.seconds(2));
+            AckProbe.Waits quiet = probe.take();
+            long begin = System.nanoTime();
+            String done = each.work().run(on);
+            double seconds = (System.nanoTime() - begin) / 1e9;
+            Period.elapse(AFTERMATH);
+            AckProbe.Waits busy = probe.take();
+            rounds.computeIfAbsent(each.name(), _ -> new EnumMap<>(Side.class))
+                    .computeIfAbsent(server.side(), _ -> new ArrayList<>())
+                    .add(new Round(quiet, busy));
+            System.err.printf(
+                    "%-18s %-9s longest %,8.1f ms, p99 %,7.2f ms, %d failed; in %.2f s: %s%n",
+                    each.name(),
+                    Servers.plain(server.side()),
+                    busy.longestMillis(),
+                    busy.p99Millis(),
+                    busy.failed(),
+                    seconds,
+                    done);
+            return quiet.failed() + busy.failed() == 0;
+        } finally {
+            probe.suspend();
         }
-        return failed == 0;
     }
 
     private void print() {

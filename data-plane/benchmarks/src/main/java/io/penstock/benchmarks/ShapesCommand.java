@@ -4,7 +4,6 @@ import io.penstock.benchmarks.NatsBench.Figures;
 import io.penstock.benchmarks.Report.Round;
 import io.penstock.benchmarks.client.Api;
 import io.penstock.benchmarks.client.ApiConnection;
-import io.penstock.benchmarks.client.RequestLoad;
 import io.penstock.benchmarks.process.Cluster;
 import io.penstock.benchmarks.process.Node;
 import io.penstock.benchmarks.process.Programs;
@@ -12,7 +11,6 @@ import io.penstock.benchmarks.process.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,14 +26,15 @@ import picocli.CommandLine.Option;
         name = "shapes",
         mixinStandardHelpOptions = true,
         description = {
-            "pubsub-1k, pubsub-16k, request-reply, tls (1 KiB pub/sub): core traffic.",
+            "pubsub-128, pubsub-1k, pubsub-16k, request-reply, tls (1 KiB pub/sub): core traffic.",
             "stream-16k, kv-put: one node, neither side with fsync.",
-            "first-seconds: publishes to a stream in the first ten seconds after the process is started.",
+            "first-seconds: one synchronous publisher on a fresh node, both sides with fsync: the first 10,000 and after 40,000.",
             "object: 100 MB into three fresh nodes, both sides with fsync; a message is a chunk of 128 KiB.",
             "loops: our server with two loops against one, on eight streams."
         })
 final class ShapesCommand implements Callable<Integer> {
     private static final String NO_FSYNC = "jetstream { store_dir: \"@STORE@\", sync_interval: \"2m\" }\n";
+    private static final String FSYNC = "jetstream { store_dir: \"@STORE@\", sync_interval: always }\n";
     private static final int CHUNK_BYTES = 128 << 10;
     private static final int LOOP_STREAMS = 8;
 
@@ -66,6 +65,7 @@ final class ShapesCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         List<Shape> shapes = selection.of(
                 List.of(
+                        new Shape("pubsub-128", name -> warm(name, "", server -> pubSub(server, "", 128, 3_000_000))),
                         new Shape("pubsub-1k", name -> warm(name, "", server -> pubSub(server, "", 1024, 1_000_000))),
                         new Shape(
                                 "pubsub-16k", name -> warm(name, "", server -> pubSub(server, "", 16 << 10, 100_000))),
@@ -75,7 +75,7 @@ final class ShapesCommand implements Callable<Integer> {
                         new Shape(
                                 "kv-put",
                                 name -> warm(name, NO_FSYNC, server -> cli(server, "kv put --size 128", 20_000))),
-                        new Shape("first-seconds", name -> fresh(name, this::firstSeconds)),
+                        new Shape("first-seconds", this::firstSeconds),
                         new Shape("object", name -> fresh(name, this::object)),
                         new Shape("loops", name -> loops())),
                 Shape::name);
@@ -173,23 +173,16 @@ final class ShapesCommand implements Callable<Integer> {
                 server -> pubSub(server, " --tlsca " + certificate, 1024, 500_000));
     }
 
-    /** The time until the server listens is part of the ten seconds. */
-    private Round firstSeconds(Side side) throws IOException, InterruptedException {
-        long begin = System.nanoTime();
-        try (ServerProcess server = ServerProcess.start(servers.executable(side), NO_FSYNC);
-                ApiConnection connection = ApiConnection.open(server.port())) {
-            new Api(connection).create(Api.stream("first", "first").put("num_replicas", 1));
-            byte[] body = new byte[256];
-            Duration left =
-                    Duration.ofNanos(Math.max(1, begin + selection.seconds(10).toNanos() - System.nanoTime()));
-            RequestLoad.Result result = RequestLoad.during(
-                            left, 500, (number, slot) -> new RequestLoad.Request(connection, "first", body))
-                    .requireSuccess();
-            return new Round(
-                    result.succeeded() * 1e9 / (System.nanoTime() - begin),
-                    (double) server.cpuNanos() / result.succeeded(),
-                    result.latencies().at(0.5) * 1_000);
-        }
+    private void firstSeconds(String name) throws IOException, InterruptedException {
+        String publish = "js pub sync bench.js --size 256";
+        fresh(String.format("%s, after %,d", name, selection.scaled(40_000)), side -> {
+            try (ServerProcess server = ServerProcess.start(servers.executable(side), FSYNC)) {
+                NatsBench.createStream(servers.cli(), server.url());
+                report.add(String.format("%s, first %,d", name, selection.scaled(10_000)), side, cli(server, publish, 10_000));
+                cli(server, publish, 30_000);
+                return cli(server, publish, 10_000);
+            }
+        });
     }
 
     private Round object(Side side) throws IOException, InterruptedException {

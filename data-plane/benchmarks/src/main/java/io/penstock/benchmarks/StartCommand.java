@@ -1,46 +1,90 @@
 package io.penstock.benchmarks;
 
+import io.penstock.benchmarks.client.Api;
+import io.penstock.benchmarks.client.ApiConnection;
+import io.penstock.benchmarks.client.Spread;
 import io.penstock.benchmarks.process.ServerProcess;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** From fork to the first accepted connection. */
-@Command(name = "start", mixinStandardHelpOptions = true, description = "Median time from exec to listening.")
+/** From fork to the first accepted connection, and the first requests directly after it. */
+@Command(
+        name = "start",
+        mixinStandardHelpOptions = true,
+        description = "Time from exec to listening, then for the first login, stream and consumer.")
 final class StartCommand implements Callable<Integer> {
+    private static final String JETSTREAM = "jetstream { store_dir: \"@STORE@\" }\n";
+    private static final int CLIENT_WARM_UPS = 50;
+
     @Mixin
     private Servers servers;
 
     @Option(names = "--starts", defaultValue = "20", description = "Number of starts for each server. Default: 20.")
     private int starts;
 
+    private final Map<String, Map<Side, List<Long>>> steps = new LinkedHashMap<>();
+
     @Override
-    public Integer call() throws IOException {
-        for (String configuration : List.of("", "jetstream { store_dir: \"@STORE@\" }\n")) {
-            String label = configuration.isEmpty() ? "core" : "with JetStream";
-            List<Double> ours = new ArrayList<>();
-            List<Double> reference = new ArrayList<>();
-            for (int i = 0; i < starts; i++) {
-                ours.add(once(Side.OURS, configuration));
-                reference.add(once(Side.REFERENCE, configuration));
+    public Integer call() throws IOException, InterruptedException {
+        try (ServerProcess server = ServerProcess.start(servers.executable(Side.REFERENCE), JETSTREAM)) {
+            for (int i = 0; i < CLIENT_WARM_UPS; i++) {
+                firstUse(Side.REFERENCE, server, "warm" + i);
             }
-            System.out.printf(
-                    "exec to listening, %s: ours median %.0f ms (max %.0f), reference median %.0f ms%n",
-                    label,
-                    Report.median(ours),
-                    ours.stream().mapToDouble(Double::doubleValue).max().orElse(Double.NaN),
-                    Report.median(reference));
         }
+        steps.clear();
+        for (int i = 0; i < starts; i++) {
+            for (Side side : Side.values()) {
+                try (ServerProcess server = ServerProcess.start(servers.executable(side), "")) {
+                    add("exec to listening, core", side, server.startNanos());
+                }
+                try (ServerProcess server = ServerProcess.start(servers.executable(side), JETSTREAM)) {
+                    firstUse(side, server, "first");
+                }
+            }
+        }
+        String row = "%-34s %20s %20s%n";
+        System.out.printf(row, "ms: median (range)", "ours", "reference");
+        steps.forEach((step, sides) -> System.out.printf(
+                row,
+                step,
+                Spread.of(sides.get(Side.OURS), nanos -> nanos / 1e6),
+                Spread.of(sides.get(Side.REFERENCE), nanos -> nanos / 1e6)));
         return 0;
     }
 
-    private double once(Side side, String configuration) throws IOException {
-        try (ServerProcess server = ServerProcess.start(servers.executable(side), configuration)) {
-            return server.startNanos() / 1e6;
+    private void firstUse(Side side, ServerProcess server, String stream) throws IOException, InterruptedException {
+        long begin = System.nanoTime();
+        try (ApiConnection connection = ApiConnection.open(server.port())) {
+            if (!connection.sendAndWait("")) {
+                throw new IOException("the first login failed: " + connection.error());
+            }
+            long loggedIn = System.nanoTime();
+            Api api = new Api(connection);
+            api.create(Api.stream(stream, stream).put("num_replicas", 1));
+            long created = System.nanoTime();
+            api.require(
+                    "CONSUMER.CREATE." + stream + ".C",
+                    "{\"stream_name\":\"" + stream + "\",\"config\":{\"durable_name\":\"C\",\"ack_policy\":\"explicit\"}}");
+            long end = System.nanoTime();
+            add("exec to listening, with JetStream", side, server.startNanos());
+            add("first login", side, loggedIn - begin);
+            add("first stream", side, created - loggedIn);
+            add("first consumer", side, end - created);
+            add("exec to first consumer", side, server.startNanos() + end - begin);
         }
+    }
+
+    private void add(String step, Side side, long nanos) {
+        steps.computeIfAbsent(step, _ -> new EnumMap<>(Side.class))
+                .computeIfAbsent(side, _ -> new ArrayList<>())
+                .add(nanos);
     }
 }
