@@ -1,7 +1,5 @@
 package io.penstock.billing.budget;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.store.Transactions;
@@ -9,6 +7,7 @@ import io.penstock.billing.web.Page;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.CurrentStatement;
 import io.penstock.support.web.Etags;
+import io.penstock.support.web.IdempotencyKey;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
@@ -25,7 +24,6 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.UUID;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** An organisation's budgets. Each change is evaluated in its own transaction, so it holds when the answer arrives. */
@@ -85,11 +83,10 @@ public class BudgetResource {
     @POST
     @Path("/orgs/{org}/budgets")
     public RestResponse<BudgetView> create(
-            @PathParam("org") String org, @HeaderParam("Idempotency-Key") String key, BudgetForm form) {
+            @PathParam("org") String org, @HeaderParam(IdempotencyKey.HEADER) String key, BudgetForm form) {
         String requestKey = key == null
                 ? null
-                : UUID.nameUUIDFromBytes((caller.get().subject() + "\n" + key + "\n" + form).getBytes(UTF_8))
-                        .toString();
+                : new IdempotencyKey(caller.get().subject(), String.valueOf(form), key).uuid();
         BudgetView view = transactions.change(org, () -> {
             List<Budget> budgets = store.all(org);
             for (Budget budget : budgets) {

@@ -3,6 +3,7 @@ package io.penstock.billing.payment;
 import io.penstock.billing.catalog.Catalog;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.store.Transactions;
+import io.penstock.support.web.IdempotencyKey;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.persistence.EntityManager;
 import jakarta.ws.rs.Consumes;
@@ -96,7 +97,7 @@ public class PaymentResource {
     public PayView pay(
             @PathParam("org") String org,
             @PathParam("id") String id,
-            @HeaderParam("Idempotency-Key") String key,
+            @HeaderParam(IdempotencyKey.HEADER) String key,
             NoFields form) {
         Payment payment = payments.pay(org, id, key);
         return switch (payment.state) {

@@ -5,6 +5,7 @@ import io.penstock.billing.payment.provider.CardProvider;
 import io.penstock.billing.store.DueRows;
 import io.penstock.billing.store.Transactions;
 import io.penstock.support.sql.Sql;
+import io.penstock.support.web.IdempotencyKey;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
@@ -123,7 +124,7 @@ public class PaymentWorker {
         Instant now = clock.now();
         transactions.worker(() -> sql.update("delete from webhook_inbox where received_at < ?", now.minus(RETENTION))
                 + sql.update("delete from card_entry where created_at < ?", now.minus(RETENTION))
-                + sql.update("delete from request_key where created_at < ?", now.minus(RequestKeys.RETENTION)));
+                + sql.update("delete from request_key where created_at < ?", now.minus(IdempotencyKey.INTERNAL_RETENTION)));
     }
 
     private void each(String table, String key, BiConsumer<String, String> work) {

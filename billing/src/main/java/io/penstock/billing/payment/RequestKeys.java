@@ -3,17 +3,13 @@ package io.penstock.billing.payment;
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.support.sql.Sql;
 import io.penstock.support.web.CurrentStatement;
+import io.penstock.support.web.IdempotencyKey;
 import jakarta.enterprise.context.ApplicationScoped;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.function.Supplier;
 
 /** Applies a request with an {@code Idempotency-Key} once. */
 @ApplicationScoped
 public class RequestKeys {
-    /** Longer than the control plane remembers a key. */
-    static final Duration RETENTION = Duration.ofDays(7);
-
     private final Sql sql;
     private final BillingClock clock;
     private final CurrentStatement caller;
@@ -32,15 +28,15 @@ public class RequestKeys {
         if (key == null || key.isBlank()) {
             return work.get();
         }
-        byte[] name = (caller.get().subject() + "\n" + operation + "\n" + key).getBytes(StandardCharsets.UTF_8);
+        byte[] digest = new IdempotencyKey(caller.get().subject(), operation, key).digest();
         return sql.first(
-                        "select result from request_key where org_id = ? and digest = sha256(?)",
+                        "select result from request_key where org_id = ? and digest = ?",
                         row -> row.getString(1),
                         orgId,
-                        name)
+                        digest)
                 .orElseGet(() -> {
                     String result = work.get();
-                    sql.update("insert into request_key values (?, sha256(?), ?, ?)", orgId, name, result, clock.now());
+                    sql.update("insert into request_key values (?, ?, ?, ?)", orgId, digest, result, clock.now());
                     return result;
                 });
     }

@@ -9,6 +9,7 @@ import io.penstock.billing.payment.Refunds;
 import io.penstock.billing.payment.RequestKeys;
 import io.penstock.billing.store.Transactions;
 import io.penstock.support.web.CurrentStatement;
+import io.penstock.support.web.IdempotencyKey;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.HeaderParam;
@@ -54,7 +55,7 @@ public class MoneyResource {
     @Path("/staff/tenants/{org}/credits")
     @ResponseStatus(201)
     public CreditView grantCredit(
-            @PathParam("org") String org, @HeaderParam("Idempotency-Key") String key, StaffForms.Credit form) {
+            @PathParam("org") String org, @HeaderParam(IdempotencyKey.HEADER) String key, StaffForms.Credit form) {
         return transactions.change(org, () -> {
             String id = keys.once(
                     org,
@@ -90,7 +91,7 @@ public class MoneyResource {
     public InvoiceView markPaid(
             @PathParam("org") String org,
             @PathParam("id") String id,
-            @HeaderParam("Idempotency-Key") String key,
+            @HeaderParam(IdempotencyKey.HEADER) String key,
             StaffForms.MarkPaid form) {
         return transactions.change(org, () -> {
             keys.once(
@@ -113,7 +114,7 @@ public class MoneyResource {
     public InvoiceView refund(
             @PathParam("org") String org,
             @PathParam("id") String id,
-            @HeaderParam("Idempotency-Key") String key,
+            @HeaderParam(IdempotencyKey.HEADER) String key,
             StaffForms.Refund form) {
         return transactions.change(org, () -> {
             keys.once(org, "refund " + id, key, () -> {

@@ -16,7 +16,7 @@ import io.penstock.controlplane.tenants.plan.DirectoryFeed;
 import io.penstock.controlplane.tenants.plan.EntitlementFeed;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
-import io.penstock.support.web.Etags;
+import io.penstock.support.web.IdempotencyKey;
 import jakarta.inject.Singleton;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
@@ -26,7 +26,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -146,13 +145,12 @@ public class Forwarding {
 
     /** Billing's key is made of caller, path and the caller's key, so that two people may use the same one. */
     private Map<String, String> idempotencyKey(Change change) {
-        String key = request.header("Idempotency-Key");
-        if (key == null) {
+        String header = request.header(IdempotencyKey.HEADER);
+        if (header == null) {
             return Map.of();
         }
-        String scoped = request.principal().userId() + " " + change.path() + " " + key;
-        return Map.of(
-                "Idempotency-Key", HexFormat.of().formatHex(Etags.sha256(scoped.getBytes(StandardCharsets.UTF_8))));
+        IdempotencyKey key = new IdempotencyKey(request.principal().userId(), change.path(), header);
+        return Map.of(IdempotencyKey.HEADER, key.forwarded());
     }
 
     /** The request's header of this name, to be forwarded; empty if there is none. */

@@ -7,6 +7,7 @@ import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
+import io.penstock.support.web.IdempotencyKey;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.ws.rs.core.HttpHeaders;
@@ -31,7 +32,6 @@ import org.jboss.resteasy.reactive.RestResponse.ResponseBuilder;
  */
 @ApplicationScoped
 public class Idempotency {
-    static final Duration KEPT = Duration.ofDays(2);
     /** A running call renews its lease; without that its process is dead, and the next call goes on. */
     static final Duration LEASE = Duration.ofSeconds(10);
 
@@ -92,19 +92,19 @@ public class Idempotency {
      * and takes what it made for its own.
      */
     public <T> RestResponse<T> onceResuming(byte[] body, Function<Optional<Instant>, Answer<T>> work) {
-        String key = request.header("Idempotency-Key");
-        return key == null ? respond(work.apply(Optional.empty())) : once(checked(key), body, work);
+        String key = request.header(IdempotencyKey.HEADER);
+        return key == null ? respond(work.apply(Optional.empty())) : once(key, body, work);
     }
 
     /** As {@link #once}, for calls that give a secret: the key is required. */
     public <T> RestResponse<T> onceRequired(byte[] body, Supplier<Answer<T>> work) {
-        String key = request.header("Idempotency-Key");
+        String key = request.header(IdempotencyKey.HEADER);
         if (key == null) {
             throw ProblemException.of(
                     ErrorCode.IDEMPOTENCY_KEY_REQUIRED,
                     "Send a fresh random Idempotency-Key, and the same one when you repeat the call.");
         }
-        return once(checked(key), body, earlier -> work.get());
+        return once(key, body, earlier -> work.get());
     }
 
     /**
@@ -123,7 +123,7 @@ public class Idempotency {
 
     private <T> RestResponse<T> once(String key, byte[] body, Function<Optional<Instant>, Answer<T>> work) {
         IdempotencyKeys.Slot slot =
-                new IdempotencyKeys.Slot(request.principal(), request.method() + " " + request.path(), key);
+                new IdempotencyKeys.Slot(request.principal(), request.method() + " " + request.path(), IdempotencyKey.checked(key));
         Claim claim = claim(slot, Etags.sha256(body == null ? new byte[0] : body));
         if (claim.replay() != null) {
             return replay(claim.replay());
@@ -172,7 +172,7 @@ public class Idempotency {
                 return new Claim(new Run(slot, 1, Optional.empty()), null);
             }
             IdempotencyKeys.Row row = keys.read(slot).orElseThrow(Idempotency::inProgress);
-            boolean outlived = Duration.between(row.createdAt(), now).compareTo(KEPT) > 0;
+            boolean outlived = Duration.between(row.createdAt(), now).compareTo(IdempotencyKey.RETENTION) > 0;
             if (!outlived && !Arrays.equals(row.hash(), hash)) {
                 throw ProblemException.of(
                         ErrorCode.IDEMPOTENCY_KEY_REUSED, "The same key came with another body. Use a fresh key.");
@@ -262,15 +262,6 @@ public class Idempotency {
             answer.location(URI.create(location));
         }
         return answer;
-    }
-
-    private static String checked(String key) {
-        boolean visible = key.chars().allMatch(c -> c > 0x20 && c < 0x7f);
-        if (key.isEmpty() || key.length() > 255 || !visible) {
-            throw ProblemException.of(
-                    ErrorCode.INVALID_REQUEST, "Idempotency-Key must be 1 to 255 visible ASCII characters.");
-        }
-        return key;
     }
 
     private String write(Object value) {
