@@ -45,14 +45,13 @@ class LinkRecords {
             if (!before.links().contains(link)) {
                 sql.update(
                         "insert into edge_link (org_id, site_id, id, started_at, ended_at, reason)"
-                                + " select org_id, id, ?2, cast(?3 as timestamptz), cast(?4 as timestamptz),"
-                                + " cast(?5 as text) from edge_site where id = ?1 for key share"
+                                + " select org_id, id, ?2, ?3, ?4, ?5 from edge_site where id = ?1 for key share"
                                 + " on conflict (org_id, site_id, id)"
                                 + " do update set ended_at = excluded.ended_at, reason = excluded.reason",
                         siteId,
                         link.id(),
-                        link.started().toString(),
-                        link.ended() == null ? null : link.ended().toString(),
+                        link.started(),
+                        link.ended(),
                         link.reason());
             }
         }

@@ -42,15 +42,15 @@ final class BrokerErrors {
             case 10057 ->
                 said.contains("no message found") || said.contains("stream store EOF")
                         ? ProblemException.notFound()
-                        : of(ErrorCode.BROKER_REJECTED, "The broker refused: " + said + ".");
+                        : refused(said);
             case 10002, 10023 ->
                 said.contains("is in force")
                         ? of(
                                 ErrorCode.BROKER_REJECTED,
                                 "The organisation is restricted: " + said + ". Its Limits page says how to lift that.")
                         : noRoom(said, "Delete messages or streams that you do not need.");
-            case 10047 -> noSpace("storage_bytes", said);
-            case 10028 -> noSpace("memory_bytes", said);
+            case 10047 -> overLimitOrNodesFull("storage_bytes", said);
+            case 10028 -> overLimitOrNodesFull("memory_bytes", said);
             case 10027 -> overLimit("streams", said, "Delete a stream or bucket");
             case 10026 -> overLimit("consumers", said, "Delete a consumer, check the stream's max_consumers");
             case 10121 ->
@@ -70,19 +70,17 @@ final class BrokerErrors {
             default ->
                 status >= 500 && code == 0
                         ? of(ErrorCode.BROKER_ERROR, "The broker failed: " + said + ".")
-                        : of(ErrorCode.BROKER_REJECTED, "The broker refused: " + said + ".");
+                        : refused(said);
         };
     }
 
     /** The broker uses one code for the account's limit and for full nodes. Only a pooled limit comes with figures. */
-    private static ProblemException noSpace(String limit, String said) {
-        if (said.contains("; ")) {
+    private static ProblemException overLimitOrNodesFull(String limit, String said) {
+        if (hasRemedy(said)) {
             return overLimit(limit, said, "Lower max_bytes");
         }
-        return of(
-                        ErrorCode.BROKER_REJECTED,
-                        "The broker refused: " + said + ". Lower max_bytes. If the account's limit " + limit
-                                + " has room for every replica, the nodes lack the space: ask the operator.")
+        return refused(said + ". Lower max_bytes. If the account's limit " + limit
+                        + " has room for every replica, the nodes lack the space: ask the operator")
                 .param("limit", limit);
     }
 
@@ -94,8 +92,16 @@ final class BrokerErrors {
     /** The broker may follow nats-server's text with ": figures; remedy". Then it needs no general remedy. */
     private static ProblemException noRoom(String said, String remedy) {
         int figures = said.indexOf(": ");
-        String reason = figures >= 0 && said.contains("; ") ? said.substring(figures + 2) + "." : said + ". " + remedy;
+        String reason = figures >= 0 && hasRemedy(said) ? said.substring(figures + 2) + "." : said + ". " + remedy;
         return of(ErrorCode.BROKER_REJECTED, "The account's limits leave no room for this: " + reason);
+    }
+
+    private static boolean hasRemedy(String said) {
+        return said.contains("; ");
+    }
+
+    private static ProblemException refused(String reason) {
+        return of(ErrorCode.BROKER_REJECTED, "The broker refused: " + reason + ".");
     }
 
     private static ProblemException of(ErrorCode code, String detail) {

@@ -2,7 +2,6 @@ package io.penstock.controlplane.commerce.billingapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Param;
@@ -121,7 +120,7 @@ public class SubscriptionResource {
                 .map(known -> tenancy.onOrganization(
                         request.principal(), org, scope -> fitting.preview(scope, known.target(), known.measured())))
                 .orElse(List.of());
-        return DryRuns.answer(preview.putPOJO("account_limits", changes));
+        return RestResponse.ok(preview.putPOJO("account_limits", changes));
     }
 
     private Optional<UseReports.Outlook> prepare(String org, Permission needed, String plan) {
