@@ -24,7 +24,6 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.MediaType;
-import jakarta.ws.rs.core.Response;
 import java.time.Instant;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -117,9 +116,8 @@ public class SubscriptionResource {
 
     @GET
     @Path("/orgs/{org}/subscription/preview")
-    public Response preview(@PathParam("org") String org, @QueryParam("plan") String plan) {
-        return Response.ok(transactions.change(org, () -> previewAt(customers.get(org), plan, subscriptions.now())))
-                .build();
+    public Preview preview(@PathParam("org") String org, @QueryParam("plan") String plan) {
+        return transactions.change(org, () -> previewAt(customers.get(org), plan, subscriptions.now()));
     }
 
     @GET
