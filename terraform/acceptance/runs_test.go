@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -69,13 +70,18 @@ func (f *folder) write(configuration string) {
 }
 
 // start begins a Terraform command.
-func (f *folder) start(out *bytes.Buffer, args ...string) *exec.Cmd {
+func (f *folder) command(out *bytes.Buffer, args ...string) *exec.Cmd {
 	program := os.Getenv("TF_ACC_TERRAFORM_PATH")
 	if program == "" {
 		program = "terraform"
 	}
 	command := exec.Command(program, args...)
 	command.Dir, command.Env, command.Stdout, command.Stderr = f.path, f.env, out, out
+	return command
+}
+
+func (f *folder) start(out *bytes.Buffer, args ...string) *exec.Cmd {
+	command := f.command(out, args...)
 	if err := command.Start(); err != nil {
 		f.t.Fatal(err)
 	}
@@ -191,9 +197,12 @@ func TestAccKilledApplyConverges(t *testing.T) {
 	for _, after := range []time.Duration{500, 600, 750, 900, 1050, 1200, 1350, 1500, 1700, 1900} {
 		before := f.state()
 		var out bytes.Buffer
-		command := f.start(&out, "apply", "-auto-approve", "-no-color", "-lock=false", "-parallelism=4")
+		command := f.command(&out, "apply", "-auto-approve", "-no-color", "-lock=false", "-parallelism=4")
+		// A provider outlives a killed Terraform, so both run in a process group of their own.
+		command.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+		must(t, command.Start())
 		time.Sleep(after * time.Millisecond)
-		_ = command.Process.Kill()
+		_ = syscall.Kill(-command.Process.Pid, syscall.SIGKILL)
 		_ = command.Wait()
 		// Terraform writes its file in place: killed in the midst of that it leaves half of it, and people take the backup.
 		if !json.Valid(f.state()) {
