@@ -43,6 +43,10 @@ describe('a stream', () => {
     expect(resource).not.toContain('max_msgs');
     expect(resource).not.toContain('state');
   });
+  it('keeps a configured first sequence with all its digits', () => {
+    expect(render('stream', { ...stream, first_seq: '9007199254740993' }).resource).toMatch(/first_seq += 9007199254740993\n/);
+    expect(render('stream', { ...stream, first_seq: '0' }).resource).not.toContain('first_seq');
+  });
   it('comes with an import by account and name', () => {
     const made = render('stream', stream);
     expect(made.importBlock).toBe(`import {\n  to = penstock_stream.orders\n  id = "${stream.account_id}/ORDERS"\n}\n`);

@@ -18,7 +18,7 @@ function fromApi(fields: readonly ApiField[], omitted: Record<string, string | n
 
 const except = (fields: readonly ApiField[], ...names: string[]) => fields.filter((field) => !names.includes(field.name));
 
-export const STREAM: readonly Attribute[] = [reference('account', 'account_id'), ...fromApi(except(STREAM_FIELDS, 'first_seq'), { duplicate_window: '2m', allow_direct: null })];
+export const STREAM: readonly Attribute[] = [reference('account', 'account_id'), ...fromApi(STREAM_FIELDS, { duplicate_window: '2m', allow_direct: null })];
 
 export const CONSUMER: readonly Attribute[] = [
   reference('account', 'account_id'),
