@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { CONSUMER_FIELDS, STREAM_FIELDS } from '../api/fields.gen';
-import { READERS } from '../lib/titled-fields';
+import { hasControls } from '../lib/titled-fields';
 import streamModel from '../streams/stream-model.ts?raw';
 import consumerModel from './consumer-model.ts?raw';
 
@@ -8,8 +8,8 @@ it.each([
   { of: 'stream', fields: STREAM_FIELDS, model: streamModel, elsewhere: ['sources'] },
   { of: 'consumer', fields: CONSUMER_FIELDS, model: consumerModel, elsewhere: ['pause_until'] },
 ])('every $of field has a generated control or is read by the form model', ({ of, fields, model, elsewhere }) => {
-  const missing = fields.filter(({ name, type, title }) =>
-    title ? !READERS[type] : !new RegExp(`\\b${of}\\.${name}\\b`).test(model),
+  const missing = fields.filter((field) =>
+    field.title ? !hasControls(field) : !new RegExp(`\\b${of}\\.${field.name}\\b`).test(model),
   );
   expect(missing.map(({ name }) => name)).toEqual(elsewhere);
 });

@@ -4,7 +4,7 @@ import { CONSUMER_FIELDS, STREAM_FIELDS } from '../api/fields.gen';
 import { toDuration } from './duration';
 import { readCount, readSequence } from './typed/count';
 import { readDuration } from './typed/duration';
-import { andThen, EMPTY, type Reading, value } from './typed/reading';
+import { andThen, EMPTY, type Reading, required, value, valueOf } from './typed/reading';
 import { readSize } from './typed/size';
 
 export const TITLED_STREAM_FIELDS = STREAM_FIELDS.filter((field) => field.title);
@@ -17,8 +17,14 @@ export interface TitledForm {
 
 export const pathOf = (field: ApiField) => `api_${field.name}` as const;
 
-export const READERS: Partial<Record<ApiField['type'], (text: string) => Reading<unknown>>> = {
+function readLines(text: string): Reading<string[]> {
+  const lines = text.split('\n').map((line) => line.trim()).filter(Boolean);
+  return lines.length ? value(lines) : EMPTY;
+}
+
+const READERS: Partial<Record<ApiField['type'], (text: string) => Reading<unknown>>> = {
   text: value,
+  list: readLines,
   flag: (text) => value(text === 'true'),
   number: readCount,
   sequence: readSequence,
@@ -26,25 +32,78 @@ export const READERS: Partial<Record<ApiField['type'], (text: string) => Reading
   duration: (text) => andThen(readDuration(text, 'seconds'), (ms) => value(toDuration(ms))),
 };
 
+/** An object has one control for each member. The name has no dot, which the form would read as nesting. */
+function memberControl(field: ApiField, member: ApiField): ApiField {
+  return {
+    ...(field.change ? { change: field.change } : {}),
+    ...(field.description ? { description: field.description } : {}),
+    ...member,
+    name: `${field.name}/${member.name}`,
+    title: `${field.title}: ${member.title ?? member.name}`,
+  };
+}
+
+export function controlsOf(field: ApiField): ApiField[] {
+  return field.type === 'object' ? (field.members ?? []).map((member) => memberControl(field, member)) : [field];
+}
+
+export const hasControls = (field: ApiField) => controlsOf(field).every(({ type }) => type in READERS);
+
 function read(field: ApiField, form: TitledForm): Reading<unknown> {
   const text = form[pathOf(field)];
   return (text ? READERS[field.type]?.(text) : undefined) ?? EMPTY;
 }
 
-export function titledReadings(fields: readonly ApiField[], form: TitledForm): Record<string, Reading<unknown>> {
-  return Object.fromEntries(fields.map((field) => [pathOf(field), read(field, form)]));
+function isSet(control: ApiField, form: TitledForm): boolean {
+  const reading = read(control, form);
+  return reading.state === 'value' && reading.value !== defaultOf(control);
 }
 
-export function toTitled(fields: readonly ApiField[], form: TitledForm): object {
+const inUse = (field: ApiField, form: TitledForm) => controlsOf(field).some((control) => isSet(control, form));
+
+/** An empty control stands for its default, where it has one. */
+function valueIn(control: ApiField, form: TitledForm): unknown {
+  return valueOf(read(control, form)) ?? defaultOf(control);
+}
+
+export function titledReadings(fields: readonly ApiField[], form: TitledForm): Record<string, Reading<unknown>> {
   return Object.fromEntries(
-    fields.flatMap((field) => {
-      const reading = read(field, form);
-      return reading.state === 'value' && reading.value !== defaultOf(field) ? [[field.name, reading.value]] : [];
+    fields.flatMap((field) =>
+      controlsOf(field).map((control) => {
+        const needed = control.required && defaultOf(control) === undefined && inUse(field, form);
+        const reading = read(control, form);
+        return [pathOf(control), needed ? required(reading, `${field.title} needs this too.`) : reading];
+      }),
+    ),
+  );
+}
+
+function toObject(field: ApiField, form: TitledForm): object {
+  return Object.fromEntries(
+    (field.members ?? []).flatMap((member) => {
+      const control = memberControl(field, member);
+      return member.required || isSet(control, form) ? [[member.name, valueIn(control, form)]] : [];
     }),
   );
 }
 
+export function toTitled(fields: readonly ApiField[], form: TitledForm): object {
+  return Object.fromEntries(
+    fields
+      .filter((field) => inUse(field, form))
+      .map((field) => [field.name, field.type === 'object' ? toObject(field, form) : valueIn(field, form)]),
+  );
+}
+
+function texts(field: ApiField, stored: unknown): [string, string][] {
+  if (field.type === 'object') {
+    const members = (stored ?? {}) as Record<string, unknown>;
+    return (field.members ?? []).flatMap((member) => texts(memberControl(field, member), members[member.name]));
+  }
+  const text = Array.isArray(stored) ? stored.join('\n') : String(stored ?? '');
+  return [[pathOf(field), stored === defaultOf(field) ? '' : text]];
+}
+
 export function fromTitled(fields: readonly ApiField[], config: Record<string, unknown>): TitledForm {
-  const text = (field: ApiField) => (config[field.name] === defaultOf(field) ? '' : String(config[field.name] ?? ''));
-  return Object.fromEntries(fields.map((field) => [pathOf(field), text(field)]));
+  return Object.fromEntries(fields.flatMap((field) => texts(field, config[field.name])));
 }

@@ -1,8 +1,8 @@
 import type { UseFormReturnType } from '@mantine/form';
 import type { ApiField } from '../api/field';
 import { textProps } from '../lib/form-input';
-import { pathOf, type TitledForm } from '../lib/titled-fields';
-import { CheckField, Locked, PlainField, SelectField } from './FormFields';
+import { controlsOf, pathOf, type TitledForm } from '../lib/titled-fields';
+import { CheckField, LinesField, Locked, PlainField, SelectField } from './FormFields';
 import { CountField, DurationField, SequenceField, SizeField } from './TypedFields';
 
 interface Props<Values extends Record<string, unknown>> {
@@ -36,6 +36,7 @@ function Control<Values extends Record<string, unknown>>({
     return (
       <SelectField {...props} options={['', ...field.values].map((value) => ({ value, label: value || 'default' }))} />
     );
+  if (field.type === 'list') return <LinesField {...props} placeholder="One on each line" />;
   if (field.type === 'number') return <CountField {...props} />;
   if (field.type === 'sequence') return <SequenceField {...props} />;
   if (field.type === 'size') return <SizeField {...props} unit="B" />;
@@ -53,7 +54,7 @@ export function TitledFields<Values extends Record<string, unknown>>({
     <div className="form-group">
       <h2>More settings</h2>
       <div>
-        {fields.map((field) => (
+        {fields.flatMap(controlsOf).map((field) => (
           <Control key={field.name} field={field} {...rest} />
         ))}
       </div>
