@@ -16,6 +16,7 @@ export const FINDINGS: Record<FindingKind, string> = {
   dead_letters_refused: 'Dead letters cannot be stored',
   origin_stalled: 'Stalled mirror or source',
   edge_site_disconnected: 'Disconnected edge site',
+  snapshot_failed: 'Failed scheduled snapshot',
   redelivery_storm: 'Redelivery storm',
   ack_wait_too_short: 'ack_wait is too short',
   abandoned_consumer: 'Abandoned consumer',

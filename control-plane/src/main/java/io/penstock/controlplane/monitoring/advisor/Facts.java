@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.activity.edge.EdgeSiteStates;
 import io.penstock.controlplane.activity.sample.Sample;
 import io.penstock.controlplane.clients.broker.Views;
+import io.penstock.controlplane.recovery.snapshot.ScheduleOutcomes;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +25,8 @@ record Facts(
         List<Credential> credentials,
         Optional<Set<String>> connectedKeys,
         Optional<List<EdgeSiteStates.State>> sites,
-        DeadLetterCounts.Counted deadLetters) {
+        DeadLetterCounts.Counted deadLetters,
+        List<ScheduleOutcomes.Run> snapshotRuns) {
 
     /** The newest credentials that are looked at. */
     static final int MAX_CREDENTIALS = 10_000;

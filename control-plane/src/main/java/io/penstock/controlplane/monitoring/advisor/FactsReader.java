@@ -8,6 +8,7 @@ import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.provisioning.credential.IssuanceEntity;
 import io.penstock.controlplane.provisioning.credential.LedgerMirror;
 import io.penstock.controlplane.provisioning.credential.UserEntity;
+import io.penstock.controlplane.recovery.snapshot.ScheduleOutcomes;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.project.DefaultReplicas;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
@@ -36,6 +37,7 @@ class FactsReader {
     private final ConnectedKeys connected;
     private final EdgeSiteStates sites;
     private final DeadLetterCounts deadLetters;
+    private final ScheduleOutcomes schedules;
 
     FactsReader(
             Tenancy tenancy,
@@ -47,7 +49,8 @@ class FactsReader {
             LedgerMirror ledger,
             ConnectedKeys connected,
             EdgeSiteStates sites,
-            DeadLetterCounts deadLetters) {
+            DeadLetterCounts deadLetters,
+            ScheduleOutcomes schedules) {
         this.tenancy = tenancy;
         this.database = database;
         this.accounts = accounts;
@@ -58,9 +61,10 @@ class FactsReader {
         this.connected = connected;
         this.sites = sites;
         this.deadLetters = deadLetters;
+        this.schedules = schedules;
     }
 
-    private record Rows(boolean anySite, boolean production, List<Facts.Credential> credentials, boolean anyQuiet) {}
+    private record Rows(boolean anySite, boolean production, List<Facts.Credential> credentials, List<ScheduleOutcomes.Run> snapshotRuns, boolean anyQuiet) {}
 
     Facts read(String orgId, Sample sample) {
         String account = sample.accountId();
@@ -78,7 +82,8 @@ class FactsReader {
                 rows.credentials(),
                 keys,
                 rows.anySite() ? ifTold(() -> sites.read(orgId, account)) : Optional.of(List.of()),
-                deadLetters.of(sample));
+                deadLetters.of(sample),
+                rows.snapshotRuns());
     }
 
     /** The nodes and the ledger are asked only when a credential is halfway to being unused. */
@@ -94,6 +99,7 @@ class FactsReader {
                 projects.findById(accounts.any(scope, sample.accountId()).projectId)
                         .isProduction(),
                 credentials,
+                schedules.latest(scope, sample.accountId()),
                 credentials.stream()
                         .filter(one -> !one.ofEdgeSite())
                         .anyMatch(one -> Stream.of(one.issuedAt(), one.lastUsedAt(), seen.get(one.id()))

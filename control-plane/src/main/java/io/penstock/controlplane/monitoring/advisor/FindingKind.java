@@ -22,7 +22,8 @@ public enum FindingKind {
     DEAD_LETTERS_WAITING(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
     DEAD_LETTERS_REFUSED(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
     ORIGIN_STALLED(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
-    EDGE_SITE_DISCONNECTED(Permission.CREDENTIALS_READ, Permission.CREDENTIALS_WRITE);
+    EDGE_SITE_DISCONNECTED(Permission.CREDENTIALS_READ, Permission.CREDENTIALS_WRITE),
+    SNAPSHOT_FAILED(Permission.STREAMS_READ, Permission.STREAMS_WRITE);
 
     private final Permission read;
     private final Permission write;
@@ -45,7 +46,8 @@ public enum FindingKind {
         return this == DEAD_LETTERS_WAITING
                 || this == DEAD_LETTERS_REFUSED
                 || this == ORIGIN_STALLED
-                || this == EDGE_SITE_DISCONNECTED;
+                || this == EDGE_SITE_DISCONNECTED
+                || this == SNAPSHOT_FAILED;
     }
 
     @JsonValue

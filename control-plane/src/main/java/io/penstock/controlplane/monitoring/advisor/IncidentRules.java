@@ -7,6 +7,7 @@ import io.penstock.controlplane.activity.sample.StreamSample;
 import io.penstock.controlplane.clients.broker.ConsumerMetadata;
 import io.penstock.controlplane.monitoring.advisor.Finding.Evidence;
 import io.penstock.controlplane.monitoring.advisor.Finding.Severity;
+import io.penstock.controlplane.recovery.snapshot.ScheduleOutcomes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -17,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The findings on messages that have stopped moving: dead letters, stalled origins and disconnected sites. Pure. */
+/** The findings on work that has stopped: dead letters, stalled origins, failed snapshots and disconnected sites. Pure. */
 final class IncidentRules {
     private final Facts facts;
     private final Duration outageAfter;
@@ -30,6 +31,7 @@ final class IncidentRules {
     void check(Verdicts verdicts) {
         deadLetters(verdicts);
         facts.sample().streams().forEach(stream -> copies(stream, verdicts));
+        facts.snapshotRuns().forEach(run -> snapshot(run, verdicts));
         facts.sites()
                 .ifPresentOrElse(
                         sites -> sites.forEach(site -> site(site, verdicts)),
@@ -129,6 +131,25 @@ final class IncidentRules {
                                 Evidence.span("Behind for", behind(worst)),
                                 Evidence.count("Stalled origins", stalled.size())),
                         "The stream's page shows the cause for each origin. What an origin's limits remove meanwhile is never copied."));
+    }
+
+    /** The run of a deleted stream is reported on the account, because an alert ends when its target is gone. */
+    private void snapshot(ScheduleOutcomes.Run run, Verdicts verdicts) {
+        Target stream = Target.ofStream(run.stream());
+        boolean listed = facts.index().stream(run.stream()).isPresent();
+        Target target = listed ? stream : Target.account();
+        if (run.running() || (!listed && !facts.sample().streamsComplete())) {
+            verdicts.undecided(FindingKind.SNAPSHOT_FAILED, target, "");
+        } else if (run.error() != null) {
+            verdicts.found(incident(
+                    FindingKind.SNAPSHOT_FAILED,
+                    Severity.WARNING,
+                    target,
+                    "A scheduled snapshot failed",
+                    "The latest snapshot of " + stream.words() + " was not taken: " + run.error(),
+                    List.of(),
+                    "Remove the cause before the next run. Earlier snapshots are kept."));
+        }
     }
 
     private void site(EdgeSiteStates.State site, Verdicts verdicts) {

@@ -26,6 +26,7 @@ import io.penstock.controlplane.activity.edge.EdgeSiteStates;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.Sample;
 import io.penstock.controlplane.activity.sample.StreamSample;
+import io.penstock.controlplane.recovery.snapshot.ScheduleOutcomes;
 import io.penstock.controlplane.testing.SampleOf;
 import java.time.Instant;
 import java.util.List;
@@ -41,6 +42,7 @@ class ReviewTest {
 
     private Review review = Review.NONE;
     private boolean production = true;
+    private List<ScheduleOutcomes.Run> runs = List.of();
     private List<Facts.Credential> credentials = List.of();
     private Optional<Set<String>> connected = Optional.of(Set.of());
     private Optional<List<EdgeSiteStates.State>> sites = Optional.of(List.of());
@@ -300,6 +302,22 @@ class ReviewTest {
     }
 
     @Test
+    void aFailedSnapshotIsFoundUntilARunSucceeds() {
+        Sample sample = account(0, stream("", ""));
+        List<ScheduleOutcomes.Run> running = List.of(new ScheduleOutcomes.Run("S", true, null));
+        runs = running;
+        assertThat(check(sample)).isEmpty();
+        runs = List.of(new ScheduleOutcomes.Run("S", false, "No room."));
+        assertThat(check(sample)).containsExactly(FindingKind.SNAPSHOT_FAILED);
+        assertThat(finding().target()).isEqualTo(Target.ofStream("S"));
+        assertThat(finding().kind().isIncident()).isTrue();
+        runs = running;
+        assertThat(check(sample)).containsExactly(FindingKind.SNAPSHOT_FAILED);
+        runs = List.of(new ScheduleOutcomes.Run("S", false, null));
+        assertThat(check(sample)).isEmpty();
+    }
+
+    @Test
     void aStalledOriginIsFoundUntilItCopiesAgain() {
         assertThat(check(source("stalled", 119))).isEmpty();
         assertThat(isWatched(source("stalled", 119))).isTrue();
@@ -402,7 +420,7 @@ class ReviewTest {
     }
 
     private Facts facts(Sample sample) {
-        return new Facts(new SampleIndex(sample), production, 3, credentials, connected, sites, deadLetters);
+        return new Facts(new SampleIndex(sample), production, 3, credentials, connected, sites, deadLetters, runs);
     }
 
     private boolean isWatched(Sample sample) {
