@@ -26,7 +26,7 @@ public class TestingIdentityBroker implements IdentityBroker {
     }
 
     @Override
-    public void requireReachable(String orgId) {
+    public void requireAccepted(String orgId, Provider provider) {
         if (away.remove(orgId)) {
             throw ProblemException.of(ErrorCode.UNAVAILABLE, "Keycloak is away.");
         }

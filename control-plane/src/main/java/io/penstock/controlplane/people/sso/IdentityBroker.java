@@ -10,8 +10,8 @@ public interface IdentityBroker {
      */
     void put(String orgId, Provider provider, String clientId, String secret, String domain);
 
-    /** Fails unless the organisation's provider can be looked up now. */
-    void requireReachable(String orgId);
+    /** Fails if Keycloak is unreachable or would refuse this replacement. The present provider is not touched. */
+    void requireAccepted(String orgId, Provider provider);
 
     /** Harmless when repeated. */
     void remove(String orgId);

@@ -77,9 +77,11 @@ public class KeycloakBroker implements IdentityBroker {
     }
 
     @Override
-    public void requireReachable(String orgId) {
+    public void requireAccepted(String orgId, Provider provider) {
         try {
-            var _ = find(orgId);
+            if (find(orgId).filter(one -> !provider.issuer().equals(setting(one, "issuer"))).isPresent()) {
+                createTrial(orgId + "-trial", provider);
+            }
         } catch (WebApplicationException | ProcessingException failed) {
             throw unavailable(failed.toString());
         }
@@ -112,6 +114,25 @@ public class KeycloakBroker implements IdentityBroker {
 
     private List<UserRepresentation> linked(String orgId) {
         return users().search(null, null, null, null, null, orgId, null, 0, PAGE, null, true);
+    }
+
+    /** Keycloak has no dry run, so this creates a disabled copy without credentials and deletes it again. */
+    private void createTrial(String alias, Provider provider) {
+        IdentityProviderRepresentation trial = describe(alias, provider, "trial", "trial");
+        trial.setEnabled(false);
+        try (Response created = providers().create(trial)) {
+            // 409 comes after validation, when a concurrent or interrupted trial has the alias.
+            if (created.getStatus() >= 300 && created.getStatus() != 409) {
+                throw unavailable("status " + created.getStatus());
+            }
+        }
+        try {
+            providers().get(alias).remove();
+        } catch (WebApplicationException refused) {
+            if (refused.getResponse().getStatus() != 404) {
+                throw refused;
+            }
+        }
     }
 
     private void create(IdentityProviderRepresentation provider) {

@@ -172,8 +172,8 @@ public class SsoResource {
         SsoPut form = body.read();
         tenancy.onOrganization(request.principal(), org, scope -> locked(scope, ifMatch));
         Provider provider = discovery.read(form.issuer());
-        // An outage must not cost the organisation its present provider.
-        broker.requireReachable(org);
+        // An outage or a refusal must not cost the organisation its present provider.
+        broker.requireAccepted(org, provider);
         Begun begun = tenancy.onOrganization(
                 request.principal(), org, scope -> begin(scope, locked(scope, ifMatch), provider, form));
         try {
