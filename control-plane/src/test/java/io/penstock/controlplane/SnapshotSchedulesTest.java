@@ -90,6 +90,29 @@ class SnapshotSchedulesTest extends ApiTest {
     }
 
     @Test
+    void aFailedRunFiresAnAlertUntilARunSucceeds() throws SQLException {
+        api.post(tenant.accountPath() + "/alert-rules", Map.of("name", "backups", "findings", List.of("snapshot_failed"), "duration", "0s"));
+        schedule("KV_B", "1d", 1);
+        run();
+        assertThat(alertsAfterACheck()).isEmpty();
+
+        api.delete(tenant.accountPath() + "/kv/B", "If-Match", "*");
+        run();
+        JsonNode alerts = alertsAfterACheck();
+        assertThat(alerts.findValuesAsText("state")).containsExactly("firing");
+        assertThat(alerts.toString()).contains("KV_B was deleted");
+
+        api.post(tenant.accountPath() + "/kv", Map.of("name", "B"));
+        run();
+        assertThat(alertsAfterACheck().findValuesAsText("state")).containsOnly("resolved");
+    }
+
+    private JsonNode alertsAfterACheck() {
+        api.post(tenant.accountPath() + "/advisor/actions/check", null);
+        return api.get(tenant.accountPath() + "/alerts").body().path("data");
+    }
+
+    @Test
     void aBucketComesBackUnderItsOwnNameAndAViewerCannotDownloadIt() {
         String snapshot =
                 snapshots + "/" + api.post(snapshots, Map.of("stream", "KV_B")).text("id");
