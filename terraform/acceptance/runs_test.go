@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -39,13 +40,27 @@ terraform {
 provider "penstock" {}
 `
 
+// bin holds the provider that all tests share.
+var bin string
+
+var buildProvider = sync.OnceValues(func() ([]byte, error) {
+	return exec.Command("go", "build", "-ldflags=-s -w", "-o", filepath.Join(bin, "terraform-provider-penstock"), "..").CombinedOutput()
+})
+
+func TestMain(m *testing.M) {
+	var err error
+	if bin, err = os.MkdirTemp("", "penstock-provider"); err != nil {
+		panic(err)
+	}
+	defer os.RemoveAll(bin)
+	m.Run()
+}
+
 // workIn builds the provider once and makes a folder that uses it.
 func workIn(t testing.TB, configuration string) *folder {
 	t.Helper()
 	path := t.TempDir()
-	bin := filepath.Join(path, "bin")
-	build := exec.Command("go", "build", "-o", filepath.Join(bin, "terraform-provider-penstock"), "..")
-	if out, err := build.CombinedOutput(); err != nil {
+	if out, err := buildProvider(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
 	rc := filepath.Join(path, "terraform.tfrc")
