@@ -40,7 +40,9 @@ it('removes a cleared list or member in the patch', () => {
 
 it('asks for a required member only when its object is in use', () => {
   expect(problemsOf(titledReadings(NESTED, {}))).toEqual({});
-  expect(problemsOf(titledReadings(NESTED, { 'api_archive/on': 'true' }))).toEqual({ 'api_archive/to': 'Archive needs this too.' });
+  expect(problemsOf(titledReadings(NESTED, { 'api_archive/on': 'true' }))).toEqual({
+    'api_archive/to': 'Archive needs this too.',
+  });
 });
 
 it('has no controls for deeper nesting', () => {

@@ -18,7 +18,10 @@ export interface TitledForm {
 export const pathOf = (field: ApiField) => `api_${field.name}` as const;
 
 function readLines(text: string): Reading<string[]> {
-  const lines = text.split('\n').map((line) => line.trim()).filter(Boolean);
+  const lines = text
+    .split('\n')
+    .map((line) => line.trim())
+    .filter(Boolean);
   return lines.length ? value(lines) : EMPTY;
 }
 

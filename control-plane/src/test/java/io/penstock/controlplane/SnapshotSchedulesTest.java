@@ -91,7 +91,9 @@ class SnapshotSchedulesTest extends ApiTest {
 
     @Test
     void aFailedRunFiresAnAlertUntilARunSucceeds() throws SQLException {
-        api.post(tenant.accountPath() + "/alert-rules", Map.of("name", "backups", "findings", List.of("snapshot_failed"), "duration", "0s"));
+        api.post(
+                tenant.accountPath() + "/alert-rules",
+                Map.of("name", "backups", "findings", List.of("snapshot_failed"), "duration", "0s"));
         schedule("KV_B", "1d", 1);
         run();
         assertThat(alertsAfterACheck()).isEmpty();

@@ -84,9 +84,8 @@ public class BudgetResource {
     @Path("/orgs/{org}/budgets")
     public RestResponse<BudgetView> create(
             @PathParam("org") String org, @HeaderParam(IdempotencyKey.HEADER) String key, BudgetForm form) {
-        String requestKey = key == null
-                ? null
-                : new IdempotencyKey(caller.get().subject(), String.valueOf(form), key).uuid();
+        String requestKey =
+                key == null ? null : new IdempotencyKey(caller.get().subject(), String.valueOf(form), key).uuid();
         BudgetView view = transactions.change(org, () -> {
             List<Budget> budgets = store.all(org);
             for (Budget budget : budgets) {

@@ -124,7 +124,8 @@ public class PaymentWorker {
         Instant now = clock.now();
         transactions.worker(() -> sql.update("delete from webhook_inbox where received_at < ?", now.minus(RETENTION))
                 + sql.update("delete from card_entry where created_at < ?", now.minus(RETENTION))
-                + sql.update("delete from request_key where created_at < ?", now.minus(IdempotencyKey.INTERNAL_RETENTION)));
+                + sql.update(
+                        "delete from request_key where created_at < ?", now.minus(IdempotencyKey.INTERNAL_RETENTION)));
     }
 
     private void each(String table, String key, BiConsumer<String, String> work) {

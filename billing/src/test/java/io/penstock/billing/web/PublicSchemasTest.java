@@ -64,14 +64,15 @@ class PublicSchemasTest {
     @Test
     void everyPublicAnswerMatchesItsSchema() {
         Map<String, JavaType> answers = answersByRoute();
-        document.path("paths").forEachEntry((path, item) -> item.forEachEntry((verb, operation) -> {
-            JavaType answer = answers.remove(route(verb, path));
-            if (answer != null) {
-                JsonNode responses = operation.path("responses");
-                JsonNode success = responses.path(responses.has("201") ? "201" : "200");
-                compare(path, answer, success.requiredAt("/content/application~1json/schema"));
-            }
-        }));
+        document.path("paths")
+                .forEachEntry((path, item) -> item.forEachEntry((verb, operation) -> {
+                    JavaType answer = answers.remove(route(verb, path));
+                    if (answer != null) {
+                        JsonNode responses = operation.path("responses");
+                        JsonNode success = responses.path(responses.has("201") ? "201" : "200");
+                        compare(path, answer, success.requiredAt("/content/application~1json/schema"));
+                    }
+                }));
         assertThat(differences).containsExactlyInAnyOrderElementsOf(INTENDED_DIFFERENCES);
         assertThat(answers).as("routes without a public operation").containsOnlyKeys(INTERNAL);
     }
@@ -97,18 +98,19 @@ class PublicSchemasTest {
     private Map<String, JavaType> answersByRoute() {
         Map<String, JavaType> answers = new HashMap<>();
         new ClassFileImporter()
-                .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                .importPackages("io.penstock.billing")
-                .stream()
-                .filter(type -> type.isAnnotatedWith(Path.class))
-                .flatMap(type -> Stream.of(type.reflect().getDeclaredMethods()))
-                .forEach(method -> {
-                    JavaType returned = json.constructType(method.getGenericReturnType());
-                    JavaType body = returned.hasRawClass(RestResponse.class) ? returned.containedType(0) : returned;
-                    if (body.isRecordType()) {
-                        routes(method).forEach(route -> answers.put(route, body));
-                    }
-                });
+                        .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+                        .importPackages("io.penstock.billing")
+                        .stream()
+                        .filter(type -> type.isAnnotatedWith(Path.class))
+                        .flatMap(type -> Stream.of(type.reflect().getDeclaredMethods()))
+                        .forEach(method -> {
+                            JavaType returned = json.constructType(method.getGenericReturnType());
+                            JavaType body =
+                                    returned.hasRawClass(RestResponse.class) ? returned.containedType(0) : returned;
+                            if (body.isRecordType()) {
+                                routes(method).forEach(route -> answers.put(route, body));
+                            }
+                        });
         return answers;
     }
 
@@ -138,9 +140,13 @@ class PublicSchemasTest {
             // The subscription package cannot name this type without a package cycle.
             compare(at, json.constructType(Standing.class), schema);
         } else if (!types(schema).contains(jsonType(type))) {
-            differences.add(at + " is " + type.toCanonical() + " in the record and " + types(schema) + " in the schema");
+            differences.add(
+                    at + " is " + type.toCanonical() + " in the record and " + types(schema) + " in the schema");
         } else if (type.isContainerType()) {
-            compare(at + "[]", type.getContentType(), schema.path(type.isMapLikeType() ? "additionalProperties" : "items"));
+            compare(
+                    at + "[]",
+                    type.getContentType(),
+                    schema.path(type.isMapLikeType() ? "additionalProperties" : "items"));
         } else if (type.hasRawClass(Page.class)) {
             // The control plane passes on the rows and writes its own cursor.
             compare(at, type.containedType(0), schema.requiredAt("/properties/data/items"));
@@ -172,7 +178,9 @@ class PublicSchemasTest {
 
     private JavaType writtenType(BeanPropertyDefinition field) {
         JsonFormat format = field.getAccessor().getAnnotation(JsonFormat.class);
-        return format != null && format.shape() == JsonFormat.Shape.STRING ? json.constructType(String.class) : field.getPrimaryType();
+        return format != null && format.shape() == JsonFormat.Shape.STRING
+                ? json.constructType(String.class)
+                : field.getPrimaryType();
     }
 
     private static List<String> types(JsonNode schema) {

@@ -64,7 +64,12 @@ class FactsReader {
         this.schedules = schedules;
     }
 
-    private record Rows(boolean anySite, boolean production, List<Facts.Credential> credentials, List<ScheduleOutcomes.Run> snapshotRuns, boolean anyQuiet) {}
+    private record Rows(
+            boolean anySite,
+            boolean production,
+            List<Facts.Credential> credentials,
+            List<ScheduleOutcomes.Run> snapshotRuns,
+            boolean anyQuiet) {}
 
     Facts read(String orgId, Sample sample) {
         String account = sample.accountId();

@@ -79,7 +79,9 @@ public class KeycloakBroker implements IdentityBroker {
     @Override
     public void requireAccepted(String orgId, Provider provider) {
         try {
-            if (find(orgId).filter(one -> !provider.issuer().equals(setting(one, "issuer"))).isPresent()) {
+            if (find(orgId)
+                    .filter(one -> !provider.issuer().equals(setting(one, "issuer")))
+                    .isPresent()) {
                 createTrial(orgId + "-trial", provider);
             }
         } catch (WebApplicationException | ProcessingException failed) {

@@ -122,8 +122,8 @@ public class Idempotency {
     }
 
     private <T> RestResponse<T> once(String key, byte[] body, Function<Optional<Instant>, Answer<T>> work) {
-        IdempotencyKeys.Slot slot =
-                new IdempotencyKeys.Slot(request.principal(), request.method() + " " + request.path(), IdempotencyKey.checked(key));
+        IdempotencyKeys.Slot slot = new IdempotencyKeys.Slot(
+                request.principal(), request.method() + " " + request.path(), IdempotencyKey.checked(key));
         Claim claim = claim(slot, Etags.sha256(body == null ? new byte[0] : body));
         if (claim.replay() != null) {
             return replay(claim.replay());
