@@ -12,6 +12,8 @@ lib=$dist/lib
 mkdir -p "$lib/native"
 printf '%s\n' "$java_home" >"$lib/java-home"
 
+# Maven leaves our jars of an earlier version here, and their classes would win in the merge.
+find "$target/libraries" -name 'penstock-*.jar' ! -name "*-${jar#penstock-server-}" -delete
 jars="$target/$jar $(ls "$target"/libraries/*.jar | LC_ALL=C sort)"
 jvm_flags=$(sed -e 's/#.*//' "$here/jvm-flags" | tr '\n' ' ')
 # The JVM does not notice that a jar has changed under its cache: the names of both have to.
