@@ -12,7 +12,7 @@ import java.util.function.LongConsumer;
  * @param maxPendingBytes bytes accepted and not yet written at which appending threads are made to wait; default 256 MiB
  * @param spareSegments freed segments kept for use again, which saves allocating their blocks; default 2
  * @param prepared whether, under ALWAYS, the next segment is written full of zeros beforehand when there is none to use
- *     again, which makes forces quicker; default no
+ *     again, which makes forces quicker; and whether more spares are kept during heavy writes; default no
  * @param forceTimes is called with the nanoseconds that each force took, on the thread that writes; must not throw
  */
 public record JournalOptions(

@@ -189,6 +189,7 @@ final class JournalThread implements Runnable {
             }
         }
         if (due) {
+            writer.extend();
             force();
         }
     }

@@ -22,7 +22,7 @@ final class SegmentWriter {
     private static final int BUFFER_BYTES = 1 << 20;
 
     /** What the operating system reads from the disk before it lets a part of it be written. */
-    private static final int PAGE_BYTES = 4 << 10;
+    private static final int PAGE_BYTES = SparePreparer.PAGE_BYTES;
 
     private static final byte[] ZEROS = new byte[PAGE_BYTES];
 
@@ -30,10 +30,16 @@ final class SegmentWriter {
     private static final int PREPARE_PART = 4;
 
     /** With larger batches, as when a replica catches up, writing zeros first costs more than it saves. */
-    private static final long MAX_PREPARED_BYTES_PER_FORCE = 128 << 10;
+    private static final long MAX_PREPARED_BYTES_PER_FORCE = 64 << 10;
+
+    /** A file that grows by small batches is extended with this many zeros at a time. */
+    private static final int EXTEND_BYTES = 128 << 10;
 
     /** Unforced bytes are written back in steps of this part of a segment, if such a step is at least a buffer. */
     private static final int WRITE_BACK_PART = 8;
+
+    /** Surplus spares are deleted when a segment lasts longer than this. */
+    private static final long SURPLUS_NANOS = 5_000_000_000L;
 
     private final WriteBack writeBack = new WriteBack();
 
@@ -45,7 +51,7 @@ final class SegmentWriter {
     private final JournalOptions options;
     private final CRC32C crc = new CRC32C();
     private final ByteBuffer buffer = Frame.buffer(BUFFER_BYTES);
-    private final ArrayDeque<Path> spares;
+    private final Spares spares;
 
     /** Null when no segments are prepared. */
     private final SparePreparer preparer;
@@ -63,7 +69,7 @@ final class SegmentWriter {
 
     private long batchStart;
 
-    /** Up to where the current segment has blocks from its time as a spare; 0 for a file that grows. */
+    /** Up to where the current segment has blocks, from its time as a spare or from {@link #extend}. */
     private long reused;
 
     SegmentWriter(Disk disk, Path directory, JournalOptions options, Segment current, ArrayDeque<Path> spares) {
@@ -71,7 +77,7 @@ final class SegmentWriter {
         this.directory = directory;
         this.options = options;
         this.current = current;
-        this.spares = spares;
+        this.spares = new Spares(disk, spares, options.spareSegments(), SURPLUS_NANOS);
         boolean prepares = options.prepared() && options.sync() == SyncPolicy.ALWAYS && disk.reusesSpace();
         this.preparer = prepares ? new SparePreparer(disk, directory, options.segmentBytes()) : null;
         this.written = current == null ? 0 : current.end;
@@ -148,6 +154,23 @@ final class SegmentWriter {
         }
     }
 
+    /**
+     * Writes zeros behind a small batch that made the file grow, so that the next forces need not sync its length. The first
+     * segment after a start is such a file. Everything must be flushed.
+     */
+    void extend() {
+        if (preparer == null || written <= reused || written - synced > EXTEND_BYTES / 16) {
+            return;
+        }
+        long end = Math.min(options.segmentBytes(), (written + EXTEND_BYTES) & -PAGE_BYTES);
+        try {
+            SparePreparer.writeZeros(current.file, written, end);
+            reused = end;
+        } catch (IOException e) {
+            // The batch does not need the zeros. A full disk is reported when it refuses a frame.
+        }
+    }
+
     /** Starts to write back when many bytes are unforced. An encrypted file cannot be forced while it is written. */
     void writeBackIfDue() {
         int step = options.segmentBytes() / WRITE_BACK_PART;
@@ -188,7 +211,7 @@ final class SegmentWriter {
         long number = current == null ? 1 : current.number + 1;
         Path path = directory.resolve(Segment.name(number));
         Path opening = directory.resolve(Segment.openingName(number));
-        Path spare = spares.poll();
+        Path spare = spares.take();
         if (spare == null && preparer != null) {
             spare = preparer.take();
         }
@@ -237,9 +260,7 @@ final class SegmentWriter {
     /** Puts a segment that nobody needs aside for use again, or deletes it. */
     void retire(Segment segment) throws IOException {
         segment.file.close();
-        if (disk.reusesSpace()
-                && spares.size() < options.spareSegments()
-                && segment.end >= options.segmentBytes() / 2) {
+        if (disk.reusesSpace() && segment.end >= options.segmentBytes() / 2 && wantsSpare()) {
             Path spare = directory.resolve(Segment.spareName(segment.number));
             disk.rename(segment.path, spare);
             spares.add(spare);
@@ -248,15 +269,24 @@ final class SegmentWriter {
         }
     }
 
+    private boolean wantsSpare() throws IOException {
+        int surplus = spares.size() - options.spareSegments();
+        return surplus < 0
+                || (options.prepared()
+                        && surplus < Spares.MAX_SURPLUS
+                        && disk.usableSpace(directory) >= (long) SparePreparer.ROOM_SEGMENTS * options.segmentBytes());
+    }
+
     /** Has a file made for the next segment when it will soon be needed and there is none. */
     void prepare() {
         boolean bulk = written > MAX_PREPARED_BYTES_PER_FORCE * forces;
-        if (preparer != null && !bulk && spares.isEmpty() && written > options.segmentBytes() / PREPARE_PART) {
+        if (preparer != null && !bulk && spares.size() == 0 && written > options.segmentBytes() / PREPARE_PART) {
             preparer.want(current.number + 1);
         }
     }
 
     void close() {
+        spares.close();
         if (preparer != null) {
             preparer.close();
         }

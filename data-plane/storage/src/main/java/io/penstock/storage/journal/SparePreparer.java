@@ -23,7 +23,7 @@ final class SparePreparer {
     private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(PAGE_BYTES);
 
     /** With fewer segments' worth of free space none is prepared. */
-    private static final int ROOM_SEGMENTS = 16;
+    static final int ROOM_SEGMENTS = 16;
 
     private enum State {
         /** Nothing is prepared. */

@@ -7,6 +7,7 @@ import io.penstock.storage.disk.Disk;
 import io.penstock.storage.disk.TestingDisk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -85,6 +86,52 @@ class PreparedSegmentTest {
         try (Journal journal = open(disk)) {
             assertHolds(journal, journal.group(0).lastIndex());
         }
+    }
+
+    @Test
+    void extendsTheFirstSegmentAheadOfSmallBatchesAndRecoversFromIt() {
+        TestingDisk disk = new TestingDisk();
+        Path first = DIRECTORY.resolve(Segment.name(1));
+        try (Journal journal = Journal.open(disk, DIRECTORY, OPTIONS.withSegmentBytes(4 << 20), metrics)) {
+            append(journal, 1);
+            int length = disk.bytes(first).length;
+            append(journal, 100);
+            assertThat(disk.bytes(first).length).isEqualTo(length);
+            append(journal, 400);
+            try (Journal again = open(disk.forcedOnly())) {
+                assertHolds(again, 501);
+            }
+        }
+    }
+
+    @Test
+    void holdsABoundedSurplusOfSparesAndDeletesItAtTheEnd() {
+        TestingDisk disk = new TestingDisk();
+        try (Journal journal = open(disk)) {
+            append(journal, 400);
+            journal.group(0).truncatePrefix(400);
+            await(() -> journal.segmentCount() <= 2);
+            assertThat(disk.list(DIRECTORY))
+                    .filteredOn(name -> name.endsWith(Segment.SPARE_SUFFIX))
+                    .hasSizeBetween(OPTIONS.spareSegments(), OPTIONS.spareSegments() + Spares.MAX_SURPLUS);
+        }
+        assertThat(disk.list(DIRECTORY))
+                .filteredOn(name -> name.endsWith(Segment.SPARE_SUFFIX))
+                .hasSize(OPTIONS.spareSegments());
+    }
+
+    @Test
+    void deletesTheSurplusOfSparesOnceNoneIsAskedFor() throws Exception {
+        TestingDisk disk = new TestingDisk();
+        disk.createDirectories(DIRECTORY);
+        Spares spares = new Spares(disk, new ArrayDeque<>(), 2, 1_000_000);
+        for (int number = 1; number <= 5; number++) {
+            Path file = DIRECTORY.resolve(Segment.spareName(number));
+            disk.overwrite(file, new byte[1]);
+            spares.add(file);
+        }
+        await(() -> disk.list(DIRECTORY).size() == 2);
+        assertThat(List.of(spares.take(), spares.take())).allMatch(disk::exists);
     }
 
     @Test
