@@ -39,6 +39,14 @@ public interface Disk {
         }
     }
 
+    /**
+     * Writes an existing file back from a position on, in small steps, so that a force of another file waits for one step
+     * at most. The caller must still force the file. A disk may do nothing.
+     *
+     * @throws IOException like a failed force
+     */
+    default void writeBack(Path path, long from) throws IOException {}
+
     /** Names in a directory, in no order; empty when there is no such directory. */
     List<String> list(Path directory) throws IOException;
 

@@ -110,6 +110,11 @@ public final class FailStopDisk extends ForwardingDisk {
         }
     }
 
+    @Override
+    public void writeBack(Path path, long from) throws IOException {
+        sync(path, () -> disk.writeBack(path, from));
+    }
+
     private final class GuardedFile implements DiskFile {
         private final Path path;
         private final DiskFile file;

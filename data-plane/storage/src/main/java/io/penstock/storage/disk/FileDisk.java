@@ -1,6 +1,9 @@
 package io.penstock.storage.disk;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -18,6 +21,8 @@ import java.util.List;
 public final class FileDisk implements Disk {
     public static final FileDisk INSTANCE = new FileDisk();
 
+    private static final int WRITE_BACK_BYTES = 512 << 10;
+
     private FileDisk() {}
 
     @Override
@@ -29,6 +34,27 @@ public final class FileDisk implements Disk {
     @Override
     public DiskFile openRead(Path path) throws IOException {
         return new ChannelFile(FileChannel.open(path, StandardOpenOption.READ));
+    }
+
+    /** Java syncs a range only through a mapping (msync). Linux ignores that call unless the file is open for writing. */
+    @Override
+    public void writeBack(Path path, long from) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
+                Arena arena = Arena.ofConfined()) {
+            MemorySegment file;
+            try {
+                file = channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), arena);
+            } catch (IOException e) {
+                // Some file systems cannot map files. The caller's force then writes everything.
+                return;
+            }
+            long last = file.byteSize() - WRITE_BACK_BYTES;
+            for (long at = from & -WRITE_BACK_BYTES; at < last; at += WRITE_BACK_BYTES) {
+                file.asSlice(at, WRITE_BACK_BYTES).force();
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
     }
 
     @Override

@@ -53,6 +53,11 @@ abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public void writeBack(Path path, long from) throws IOException {
+        disk.writeBack(path, from);
+    }
+
+    @Override
     public String failure() {
         return disk.failure();
     }

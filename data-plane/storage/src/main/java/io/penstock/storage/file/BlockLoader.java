@@ -54,6 +54,7 @@ final class BlockLoader {
         block.count = entry.count();
         block.length = entry.length();
         block.flushed = entry.length();
+        block.checkpointed = entry.length();
         block.packedBytes = entry.packed();
         block.erasing = entry.erasing();
         block.live = entry.live();

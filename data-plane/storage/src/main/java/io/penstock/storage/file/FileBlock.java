@@ -59,8 +59,14 @@ final class FileBlock extends Block {
     /** Bytes of the segment, in the file or still in the tail. */
     int length;
 
-    /** Bytes in the file. */
+    /** Bytes of whole records in the file. */
     int flushed;
+
+    /** Bytes of the next record that are in the file too. */
+    private int partial;
+
+    /** The length at the last checkpoint. */
+    int checkpointed;
 
     /** In memory until its file is written; null until the first use of a restored block. */
     private SegmentIndex index = new BlockIndex();
@@ -225,7 +231,7 @@ final class FileBlock extends Block {
                                 crc),
                         ByteBuffer.wrap(source, payloadOffset, payloadLength));
         if (!written) {
-            if (!tail.fits(size)) {
+            if (!tail.fits(size) && !tail.canCarry(unflushed() + size)) {
                 flush();
             }
             int at = tail.reserve(size, flushed);
@@ -270,14 +276,20 @@ final class FileBlock extends Block {
 
     /** Writes what is gathered; what the disk refuses stays in memory and is tried again. */
     boolean flush() {
-        if (flushed == length) {
-            return true;
-        }
+        return flushed == length || write(length, length);
+    }
+
+    /** As {@link #flush}, but only up to a position within the last record, which starts at {@code lastRecord}. */
+    boolean flushTo(int position, int lastRecord) {
+        return flushed == length || write(position, position == length ? length : lastRecord);
+    }
+
+    private boolean write(int to, int wholeRecords) {
         try {
-            ByteBuffer bytes = tail.from(flushed);
-            int to = flushed + bytes.remaining();
-            context.handles.get(path, true).writeFully(bytes, flushed);
-            flushed = to;
+            int from = flushed + partial;
+            context.handles.get(path, true).writeFully(tail.range(from, to), from);
+            flushed = wholeRecords;
+            partial = to - wholeRecords;
             unforced = true;
             return true;
         } catch (IOException e) {

@@ -37,11 +37,20 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
     /** An index file that this checkpoint made durable, for the index that the block had. */
     private record Indexed(FileBlock block, SegmentIndex before, SegmentIndex after) {}
 
+    /** A segment to force, and the range that was appended to it since the last checkpoint. */
+    private record Unforced(FileBlock block, int from, int bytes) {}
+
+    /** Forcing fewer new bytes of a segment at once does not delay the journal much. */
+    private static final int MIN_WRITE_BACK_BYTES = 1 << 20;
+
+    /** With more new bytes than this the checkpoints are falling behind, and forcing whole files is faster. */
+    private static final long MAX_WRITE_BACK_BYTES = 72 << 20;
+
     private final FileStreamStore store;
     private final StoreContext context;
     private final boolean mayChunk;
     private final List<Frozen> frozen = new ArrayList<>();
-    private final List<FileBlock> forcing = new ArrayList<>();
+    private final List<Unforced> forcing = new ArrayList<>();
     private List<Compaction> compactions = List.of();
     private List<Compaction> packings = List.of();
     private List<Path> gone = List.of();
@@ -67,8 +76,9 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
     void freeze(FileBlock block) {
         if (block.unforced) {
             block.unforced = false;
-            forcing.add(block);
+            forcing.add(new Unforced(block, block.checkpointed, block.length - block.checkpointed));
         }
+        block.checkpointed = block.length;
         if (block.sealed && block.tail != null) {
             block.tail = null;
         }
@@ -152,9 +162,7 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
     }
 
     private void writeAll() throws IOException {
-        for (FileBlock block : forcing) {
-            force(block.path);
-        }
+        forceSegments();
         List<Manifest.BlockEntry> entries = new ArrayList<>();
         for (Frozen each : frozen) {
             entries.add(withIndex(each));
@@ -168,6 +176,16 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
         store.home.checkpointed(store);
         store.obsolete.delete(context.disk, gone);
         pack();
+    }
+
+    private void forceSegments() throws IOException {
+        boolean inSteps = forcing.stream().mapToLong(Unforced::bytes).sum() <= MAX_WRITE_BACK_BYTES;
+        for (Unforced each : forcing) {
+            if (inSteps && each.bytes >= MIN_WRITE_BACK_BYTES) {
+                context.disk.writeBack(each.block.path, each.from);
+            }
+            force(each.block.path);
+        }
     }
 
     private void pack() throws IOException {
@@ -229,7 +247,7 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
             packings.forEach(Compaction::settle);
             return;
         }
-        forcing.forEach(block -> block.unforced = true);
+        forcing.forEach(each -> each.block.unforced = true);
         store.obsolete.add(gone);
         for (Compaction compaction : compactions) {
             compaction.giveUp();

@@ -63,7 +63,6 @@ public final class FileStreamStore extends BlockStore {
     /** The segment written to, null before the first record. */
     private FileBlock active;
 
-    private int flushAt;
     private long nextBlock = 1;
     private long generation;
     private boolean closed;
@@ -104,7 +103,6 @@ public final class FileStreamStore extends BlockStore {
         this.incarnation = incarnation;
         this.home = home;
         this.manifests = new ManifestWriter(context.disk, directory, context.options.chunkBytes());
-        this.flushAt = context.options.flushBytes();
     }
 
     /**
@@ -269,8 +267,10 @@ public final class FileStreamStore extends BlockStore {
         target.put(
                 sequence, timestampNanos, subject, source, headersOffset, headersLength, payloadOffset, payloadLength);
         context.usedBytes.add(target.length - before);
-        if (target.unflushed() >= flushAt) {
-            flushAt = target.flush() ? context.options.flushBytes() : target.unflushed() + context.options.flushBytes();
+        // Aligned writes let Linux cache the file in large folios, which nearly halves their cost.
+        int boundary = target.length - target.length % context.options.flushBytes();
+        if (boundary > before) {
+            target.flushTo(boundary, before);
         }
     }
 

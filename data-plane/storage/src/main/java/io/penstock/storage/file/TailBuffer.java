@@ -66,9 +66,14 @@ final class TailBuffer {
         return at;
     }
 
-    /** The bytes from a position in the segment to the end. */
-    ByteBuffer from(int position) {
-        return ByteBuffer.wrap(current, position - start, used - (position - start));
+    /** Whether the buffer has its full size, and this many unwritten bytes may move on to the next piece. */
+    boolean canCarry(int bytes) {
+        return current.length >= mostBytes && bytes <= mostBytes / 2;
+    }
+
+    /** The bytes between two positions in the segment, which are in the current piece. */
+    ByteBuffer range(int from, int to) {
+        return ByteBuffer.wrap(current, from - start, to - from);
     }
 
     /** Whether the record that begins at this position is here. */

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -62,6 +64,33 @@ class FailStopDiskTest {
         failOnce("force");
         assertThatThrownBy(() -> encrypted.open(STORE.resolve("a"))).isInstanceOf(IOException.class);
         assertThat(encrypted.failure()).contains("fsync of /store/a failed");
+    }
+
+    @Test
+    void aFailedWriteBackCountsAsAFailedSync() {
+        Disk failing = new FailStopDisk(new TestingByteCounter(below) {
+            @Override
+            public void writeBack(Path path, long from) throws IOException {
+                throw new IOException("Input/output error");
+            }
+        });
+        assertThatThrownBy(() -> failing.writeBack(STORE.resolve("a"), 0)).isInstanceOf(IOException.class);
+        assertThat(failing.failure()).contains("fsync of /store/a failed");
+    }
+
+    @Test
+    void writingBackARealFileChangesNothingAndAMissingOneDoesNotStopTheDisk(@TempDir Path folder) throws IOException {
+        Disk real = new FailStopDisk(FileDisk.INSTANCE);
+        Path file = folder.resolve("a");
+        assertThatThrownBy(() -> real.writeBack(file, 0)).isInstanceOf(NoSuchFileException.class);
+        for (int size : new int[] {0, 1 << 20, 2_000_001}) {
+            byte[] bytes = new byte[size];
+            new Random(size).nextBytes(bytes);
+            Files.write(file, bytes);
+            real.writeBack(file, 12_345);
+            assertThat(real.readAll(file)).isEqualTo(bytes);
+        }
+        assertThat(real.failure()).isNull();
     }
 
     @Test
