@@ -68,6 +68,21 @@ class MeteringClusterWireTest {
                 () -> assertThat(nodes.node(from).get("routez?subs=1").body()).doesNotContain("ready."));
     }
 
+    /** Publishes on every live node while it waits, because a node reports a quiet account only once a minute. */
+    private static void awaitStorageAbove(TestingUsage usage, long byteSeconds) {
+        eventually(() -> {
+            for (int node = 0; node < 3; node++) {
+                if (nodes.node(node).isAlive()) {
+                    try (Connection client = connect(node)) {
+                        client.publish("a", new byte[1]);
+                        client.flush(PATIENCE);
+                    }
+                }
+            }
+            assertThat(usage.total("A", "storage_byte_seconds")).isGreaterThan(byteSeconds);
+        });
+    }
+
     @Test
     void countsTrafficAndStorageOnceAcrossRoutesAndAKill() throws Exception {
         try (TestingUsage usage = new TestingUsage(client(nodes.node(0), "b"))) {
@@ -114,15 +129,13 @@ class MeteringClusterWireTest {
         int leader = Integer.parseInt(stream[0].getClusterInfo().getLeader().substring(1));
         try (TestingUsage usage = new TestingUsage(client(nodes.node((leader + 1) % 3), "b"))) {
             usage.await("A", "stored_bytes", bytes);
-            eventually(
-                    () -> assertThat(usage.total("A", "storage_byte_seconds")).isGreaterThan(2 * bytes));
+            awaitStorageAbove(usage, 2 * bytes);
 
             nodes.kill(leader);
             eventually(() ->
                     assertThat(usage.reports().getLast().get("node").asText()).isNotEqualTo("n" + leader));
             long before = usage.total("A", "storage_byte_seconds");
-            eventually(
-                    () -> assertThat(usage.total("A", "storage_byte_seconds")).isGreaterThan(before + bytes));
+            awaitStorageAbove(usage, before + bytes);
 
             long counted = usage.total("A", "storage_byte_seconds");
             assertThat(counted).isLessThanOrEqualTo(bytes * (System.currentTimeMillis() - begun) / 1000);
