@@ -86,8 +86,10 @@
     <!-- Tags that `mvn test` leaves out; `./penstock test SUITE` runs them. -->
     <test.excluded.tags>wire,faults,bench,e2e,regions,deploy</test.excluded.tags>
     <test.included.tags/>
-    <!-- Most tests are over before the optimising compiler has paid for the core it takes; simulations empty this. -->
+    <!-- Most tests are over before the optimising compiler has paid for the core it takes; simulations replace this. -->
     <test.jit.args>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit.args>
+    <!-- `./penstock test` asks for huge pages here if the kernel offers them. -->
+    <test.pages.args/>
     <!-- Extra JVM arguments of the tests; modules may set their own. -->
     <test.jvm.args>-Dpenstock.jetstream.loops=3 -XX:+EnableDynamicAgentLoading -Xshare:auto --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
   </properties>
@@ -172,7 +174,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire-plugin.version}</version>
           <configuration>
-            <argLine>${test.jit.args} ${test.jvm.args}</argLine>
+            <argLine>-XX:MetaspaceSize=256m ${test.pages.args} ${test.jit.args} ${test.jvm.args}</argLine>
             <groups>${test.included.tags}</groups>
             <excludedGroups>${test.excluded.tags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>

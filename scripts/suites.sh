@@ -67,9 +67,21 @@ provider_docs() {
 }
 
 # For suites that start many nodes which live for seconds: the optimising compiler would take more time than it gives
-# back. The journeys, long chaos and benchmarks run nodes as they are shipped.
+# back, and so would most inlining. The journeys, long chaos and benchmarks run nodes as they are shipped.
 short_lived_nodes() {
-  export PENSTOCK_BROKER=${PENSTOCK_BROKER:-$SERVER_DIST/nats-server} PENSTOCK_JAVA_OPTS="-XX:TieredStopAtLevel=1 ${PENSTOCK_JAVA_OPTS:-}"
+  export PENSTOCK_BROKER=${PENSTOCK_BROKER:-$SERVER_DIST/nats-server}
+  export PENSTOCK_JAVA_OPTS="-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=10 ${PENSTOCK_JAVA_OPTS:-}"
+}
+
+# Trades memory for processor time in Maven, the tests, the services and Keycloak. Our own classes are still verified.
+tune_jvms() {
+  local pages= heap="-Xms256m -XX:MetaspaceSize=192m" unverified="-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
+  # With any other setting, the JVM has huge pages already or warns that it cannot get them.
+  if grep -qsF '[madvise]' /sys/kernel/mm/transparent_hugepage/enabled; then pages=-XX:+UseTransparentHugePages; fi
+  export MAVEN_OPTS="$pages -XX:MetaspaceSize=512m $unverified ${MAVEN_OPTS:-}"
+  export MAVEN_ARGS="-Dtest.pages.args=$pages ${MAVEN_ARGS:-}"
+  export PENSTOCK_SERVICE_JAVA_OPTS="$pages $heap ${PENSTOCK_SERVICE_JAVA_OPTS:-}"
+  export JAVA_OPTS_APPEND="$pages $heap $unverified ${JAVA_OPTS_APPEND:-}" # read by kc.sh
 }
 
 suite_acceptance() {
@@ -298,6 +310,7 @@ run_suites() {
   LOGS=$(mktemp -d "${TMPDIR:-/tmp}/penstock-test.XXXXXX")
   touch "$LOGS/started"
   prepare_suites ${*//+/ }
+  tune_jvms
   for suite in "$@"; do run_suite "$suite"; done
   # Once more at the end, where it is looked for, and which may be all that is kept of a long output.
   for suite in $FAILED; do complaint "$suite"; done

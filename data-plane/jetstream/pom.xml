@@ -12,7 +12,11 @@
   <name>Penstock JetStream: stream and consumer state machines, API</name>
 
   <properties>
-    <test.jit.args/>
+    <!--
+      The simulations need the optimising compiler; less inlining and the serial collector make it cheaper.
+      A full collection must leave no dead objects, because LargeStreamTest measures the heap.
+    -->
+    <test.jit.args>-XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -XX:MaxInlineLevel=5 -XX:InlineSmallCode=700 -XX:FreqInlineSize=100</test.jit.args>
   </properties>
   <dependencies>
     <dependency>
