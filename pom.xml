@@ -60,6 +60,7 @@
     <jraft.version>1.4.1</jraft.version>
     <jnats.version>2.26.2</jnats.version>
     <junit.version>6.0.3</junit.version>
+    <kafka.version>4.4.0</kafka.version>
     <keycloak.version>26.7.3</keycloak.version>
     <metrics-core.version>4.2.37</metrics-core.version>
     <netty.version>4.2.18.Final</netty.version>

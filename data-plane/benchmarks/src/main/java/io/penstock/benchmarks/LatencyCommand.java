@@ -1,11 +1,14 @@
 package io.penstock.benchmarks;
 
+import io.penstock.benchmarks.latency.KafkaTarget;
 import io.penstock.benchmarks.latency.NatsTarget;
 import io.penstock.benchmarks.latency.OpenLoop;
 import io.penstock.benchmarks.latency.Phase;
 import io.penstock.benchmarks.latency.Results;
 import io.penstock.benchmarks.latency.Target;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -24,7 +27,8 @@ import picocli.CommandLine.Spec;
         showDefaultValues = true,
         description = {
             "Three fresh nodes, one stream with three replicas, 1 KiB, open loop: from the intended send time to delivery.",
-            "Each side has its defaults, so only ours syncs to disk before it acknowledges."
+            "Each side has its defaults, so only ours syncs to disk before it acknowledges.",
+            "The warm phases follow the cold one directly. Raise --cold if a JVM is still compiling by then."
         })
 final class LatencyCommand implements Callable<Integer> {
     private static final int MAX_RATE = 500_000;
@@ -32,7 +36,8 @@ final class LatencyCommand implements Callable<Integer> {
 
     private enum Broker {
         OURS("Penstock"),
-        REFERENCE("nats-server");
+        REFERENCE("nats-server"),
+        KAFKA("Kafka");
 
         private final String label;
 
@@ -47,7 +52,7 @@ final class LatencyCommand implements Callable<Integer> {
     @Mixin
     private Servers servers;
 
-    @Option(names = {"--side", "--sides"}, split = ",", defaultValue = "ours,reference", description = "Any of ours and reference.")
+    @Option(names = {"--side", "--sides"}, split = ",", defaultValue = "ours,reference,kafka", description = "The brokers to measure.")
     private List<Broker> sides;
 
     @Option(names = "--cold", defaultValue = "30", description = "Seconds of the cold phase; 0 skips it.")
@@ -59,7 +64,7 @@ final class LatencyCommand implements Callable<Integer> {
     @Option(names = "--warm", defaultValue = "8", description = "Seconds at each warm rate; 0 skips them.")
     private int warmSeconds;
 
-    @Option(names = "--rates", split = ",", defaultValue = "1000,5000,10000,20000", description = "Warm rates, in this order.")
+    @Option(names = "--rates", split = ",", defaultValue = "1000,5000,10000", description = "Warm rates, in this order.")
     private List<Integer> rates;
 
     @Option(names = "--per-second", description = "Prints a line for each second after a phase.")
@@ -68,17 +73,35 @@ final class LatencyCommand implements Callable<Integer> {
     @Option(names = "--via-follower", description = "NATS clients connect to a follower instead of the leader.")
     private boolean viaFollower;
 
-    @Option(names = "--no-acks", description = "The NATS consumer does not acknowledge messages.")
+    @Option(names = "--no-acks", description = "Like an ordered consumer, the NATS consumer is not replicated and acknowledges nothing.")
     private boolean noAcks;
 
     @Option(names = "--fsync", description = "The reference syncs every write to disk too.")
     private boolean fsync;
+
+    @Option(names = "--kafka", paramLabel = "DIR", description = "Kafka's jars, which must be on the class path too.")
+    private Path kafka;
+
+    @Option(names = "--kafka-linger", defaultValue = "5", description = "The producer's linger.ms; 5 is Kafka's default.")
+    private int lingerMillis;
+
+    @Option(names = "--chart", paramLabel = "FILE", description = "Writes an SVG of p50 and p99 against the warm rates.")
+    private Path chart;
 
     private final Results results = new Results();
 
     @Override
     public Integer call() throws IOException, InterruptedException {
         List<Phase> phases = phases();
+        if (chart != null && (warmSeconds == 0 || !Files.isDirectory(chart.toAbsolutePath().resolveSibling(".")))) {
+            throw new ParameterException(command.commandLine(), "--chart needs warm phases and an existing folder");
+        }
+        if (sides.contains(Broker.KAFKA)) {
+            if (kafka == null) {
+                throw new ParameterException(command.commandLine(), "give --kafka DIR, or --side ours,reference");
+            }
+            warmClient(Broker.KAFKA, 5);
+        }
         warmClient(Broker.REFERENCE, 2);
         List<Broker> order = new ArrayList<>(sides);
         for (int round = 0; round < servers.rounds(); round++) {
@@ -88,6 +111,9 @@ final class LatencyCommand implements Callable<Integer> {
             Collections.rotate(order, -1);
         }
         results.print();
+        if (chart != null) {
+            Files.writeString(chart, results.chart());
+        }
         return results.faultless() ? 0 : 1;
     }
 
@@ -127,6 +153,9 @@ final class LatencyCommand implements Callable<Integer> {
     }
 
     private Target start(Broker side, int size, OpenLoop loop) throws IOException, InterruptedException {
+        if (side == Broker.KAFKA) {
+            return KafkaTarget.start(kafka, size, lingerMillis, loop);
+        }
         return NatsTarget.start(
                 servers.executable(side == Broker.OURS ? Side.OURS : Side.REFERENCE),
                 size,

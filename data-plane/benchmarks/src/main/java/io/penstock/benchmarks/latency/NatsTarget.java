@@ -11,13 +11,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
 
-/** A file stream and a durable pull consumer, both led by the same node and replicated to all nodes. */
+/** A file stream on all nodes and a pull consumer, both led by the same node. */
 public final class NatsTarget implements Target {
     /**
      * @param viaFollower whether the clients connect to a follower instead of the leader
-     * @param acks whether the consumer acknowledges each message
+     * @param acks whether the consumer is replicated and acknowledges each message; otherwise it is in one node's memory
      */
     public record Clients(boolean viaFollower, boolean acks) {}
 
@@ -28,7 +27,7 @@ public final class NatsTarget implements Target {
             "PUB $JS.API.CONSUMER.MSG.NEXT.L.C deliveries 13\r\n{\"batch\":" + PULL_MESSAGES + "}\r\n";
     private static final byte[] HEAD = ("PUB load acks " + MESSAGE_BYTES + "\r\n").getBytes(StandardCharsets.UTF_8);
     private static final byte[] END = {'\r', '\n'};
-    private static final long PLACEMENT_NANOS = 30_000_000_000L;
+    private static final int MAX_PLACEMENTS = 50;
 
     private final Cluster cluster;
     private final ApiConnection publisher;
@@ -50,13 +49,9 @@ public final class NatsTarget implements Target {
         try (ApiConnection connection = ApiConnection.open(nodes.getFirst().port())) {
             Api api = new Api(connection);
             String leader = api.create(Api.stream("L", "load").put("num_replicas", size));
-            JsonNode created = api.require(
-                    "CONSUMER.CREATE.L.C",
-                    "{\"stream_name\":\"L\",\"config\":{\"durable_name\":\"C\",\"ack_policy\":\""
-                            + (clients.acks() ? "explicit" : "none") + "\"}}");
+            placeConsumer(api, clients.acks(), size > 1 ? leader : "");
             Node node = nodes.getFirst();
             if (size > 1) {
-                moveConsumer(api, created, leader);
                 node = nodes.get((nodes.indexOf(cluster.node(leader)) + (clients.viaFollower() ? 1 : 0)) % size);
                 System.err.println("the leader is process " + cluster.node(leader).pid());
             }
@@ -69,22 +64,23 @@ public final class NatsTarget implements Target {
         }
     }
 
-    /** nats-server elects a consumer's leader separately, which would add a hop in some rounds. */
-    private static void moveConsumer(Api api, JsonNode created, String leader)
-            throws IOException, InterruptedException {
-        long begin = System.nanoTime();
-        byte[] placement = ("{\"placement\":{\"preferred\":\"" + leader + "\"}}").getBytes(StandardCharsets.UTF_8);
-        JsonNode info = created;
-        while (!info.at("/cluster/leader").asText().equals(leader)) {
-            if (System.nanoTime() - begin > PLACEMENT_NANOS) {
-                throw new IOException("the consumer did not move to " + leader + ": " + info);
+    /**
+     * nats-server picks a consumer's leader at random, which would add a hop in some rounds. Consumers are created until
+     * one is in the right place.
+     *
+     * @param leader empty for any node
+     */
+    private static void placeConsumer(Api api, boolean acks, String leader) throws IOException, InterruptedException {
+        String request = "{\"stream_name\":\"L\",\"config\":{\"durable_name\":\"C\",\"ack_policy\":"
+                + (acks ? "\"explicit\"}}" : "\"none\",\"num_replicas\":1,\"mem_storage\":true}}");
+        for (int i = 0; i < MAX_PLACEMENTS; i++) {
+            JsonNode created = api.require("CONSUMER.CREATE.L.C", request);
+            if (leader.isEmpty() || created.at("/cluster/leader").asText().equals(leader)) {
+                return;
             }
-            if (!info.at("/cluster/leader").asText().isEmpty()) {
-                api.attempt("$JS.API.CONSUMER.LEADER.STEPDOWN.L.C", placement);
-            }
-            LockSupport.parkNanos(100_000_000);
-            info = api.attempt("$JS.API.CONSUMER.INFO.L.C", new byte[0]);
+            api.require("CONSUMER.DELETE.L.C", "");
         }
+        throw new IOException("none of " + MAX_PLACEMENTS + " consumers was led by " + leader);
     }
 
     private void subscribe(boolean acks, Events events) throws IOException, InterruptedException {

@@ -10,7 +10,7 @@ import org.HdrHistogram.Histogram;
 /** Publishes on a fixed schedule. Latency starts at the intended send time, so a stalled sender hides no delay. */
 public final class OpenLoop implements Target.Events {
     /** How long after the end of a phase its messages may still arrive. */
-    private static final long DRAIN_NANOS = 10_000_000_000L;
+    private static final long DRAIN_NANOS = 30_000_000_000L;
 
     /** @param faults empty if every message was acknowledged and delivered once */
     public record Result(Histogram latencies, List<Histogram> bySecond, Usage usage, String faults) {

@@ -58,6 +58,22 @@ public final class Results {
                 "%n%s%n", faultless() ? "Every message was acknowledged and delivered once." : String.join("\n", faults));
     }
 
+    /** An SVG of the warm phases. */
+    public String chart() {
+        List<Chart.Point> points = new ArrayList<>();
+        phases.forEach((phase, sides) -> sides.forEach((side, rounds) -> {
+            if (!phase.cold()) {
+                points.add(new Chart.Point(
+                        side,
+                        phase.rate(),
+                        Spread.of(rounds, r -> r.millisAt(50)),
+                        Spread.of(rounds, r -> r.millisAt(99)),
+                        rounds.stream().anyMatch(r -> !r.faults().isEmpty())));
+            }
+        }));
+        return Chart.of(points);
+    }
+
     private void table(String title, List<String> heads, List<ToDoubleFunction<Result>> figures) {
         System.out.printf("%n%s%n", title);
         row("phase", "side", "rounds", heads);
