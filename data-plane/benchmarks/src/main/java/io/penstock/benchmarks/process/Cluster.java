@@ -126,7 +126,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
+    public synchronized void close() throws IOException {
         nodes.forEach(n -> n.stop(true));
         if (Files.exists(folder)) {
             ServerProcess.deleteAll(folder);
