@@ -233,11 +233,11 @@ public final class BlockList extends AbstractList<Block> implements RandomAccess
                 if (name != null) {
                     subject = index.entry(name);
                 }
-                if (remembered) {
-                    byNumber[number] = subject;
-                }
                 if (subject != null) {
                     index.add(subject, block.sequenceAt(i));
+                    if (remembered && !subject.packed()) {
+                        byNumber[number] = subject;
+                    }
                 }
             }
         }

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 
 /** Builds the subject index of a large stream that was copied from another node, so that the loop need not. */
 public final class CopiedSubjects {
-    /** The least heap that a subject takes in a table. */
+    /** The least heap that a subject takes in a table, unless it is packed. */
     private static final int SUBJECT_BYTES = 120;
 
     private CopiedSubjects() {}

@@ -39,10 +39,11 @@ public final class Subject {
     /** Whether an older level has messages of this subject, so that a removal must be recorded. */
     boolean inOlderLevel;
 
-    /** Kept by {@link SubjectTable}, as are the three below. */
+    /** Kept by {@link SubjectTable}, as are the four below. */
     boolean inTable;
 
     boolean changed;
+    boolean packed;
     int hash;
     Subject nextInBucket;
 
@@ -69,6 +70,11 @@ public final class Subject {
 
     public boolean firstStale() {
         return firstStale;
+    }
+
+    /** Whether the table holds this subject encoded, so that each look-up returns another copy. */
+    public boolean packed() {
+        return packed;
     }
 
     public boolean listed() {

@@ -43,7 +43,7 @@ public final class SubjectIndex {
     /** Null for a memory stream. */
     private final SubjectLevels levels;
 
-    private SubjectTable table = new SubjectTable();
+    private SubjectTable table;
     private State state = State.VALID;
     private long size;
 
@@ -64,6 +64,7 @@ public final class SubjectIndex {
         this.mostListed = mostListed;
         this.source = source;
         this.levels = levels;
+        this.table = new SubjectTable(levels != null);
     }
 
     public long size() {
@@ -79,7 +80,7 @@ public final class SubjectIndex {
         return Math.min(own, table.memoryBytes()) + levels.memoryBytes();
     }
 
-    /** Subjects from {@link #entry} may be changed for as long as this stays the same. */
+    /** Subjects from {@link #entry} that are not packed may be changed for as long as this stays the same. */
     public int tableNumber() {
         return tableNumber;
     }
@@ -104,7 +105,7 @@ public final class SubjectIndex {
             balance();
         }
         Subject subject = find(name);
-        if (subject.inOlderLevel && !subject.inTable) {
+        if (subject.inOlderLevel && !subject.inTable && !subject.packed) {
             table.add(subject);
         }
         recent = subject;
@@ -123,6 +124,7 @@ public final class SubjectIndex {
             requireValid();
             Subject subject = table.get(name, hash);
             if (subject != null) {
+                subject.hash = hash;
                 return subject;
             }
             try {
@@ -317,7 +319,7 @@ public final class SubjectIndex {
     }
 
     private void replaceTable() {
-        table = new SubjectTable();
+        table = new SubjectTable(levels != null);
         tableNumber++;
         recent = null;
         retryAt = 0;

@@ -1,13 +1,20 @@
 package io.penstock.storage.subject;
 
+import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import java.util.SplittableRandom;
 
 /**
  * Subjects in memory: all by name, and the changed ones in order too. The hash table grows by one bucket at a time
- * (linear hashing), so no insert moves more than one chain. Once it is frozen, any thread may read it.
+ * (linear hashing), so no insert moves more than one chain. Once it is frozen, any thread may call {@link #from}.
+ *
+ * <p>A large table of a file stream keeps further small subjects in {@link PackedSubjects} instead.
  */
 final class SubjectTable {
+    /** Packing begins at this many subjects. Fewer are faster as objects, and add little to a collection. */
+    private static final int PACK_FROM_SUBJECTS = 4096;
+
     private static final int PAGE_BITS = 12;
     private static final int PAGE_BUCKETS = 1 << PAGE_BITS;
     private static final int FIRST_BUCKETS = 4;
@@ -23,18 +30,32 @@ final class SubjectTable {
     private int mask = FIRST_BUCKETS - 1;
     private int size;
     private long subjectBytes;
+    private final boolean packs;
+
+    /** Null until the first subject is packed. */
+    private PackedSubjects packed;
+
+    /** @param packs only for a table that can move to disk, because removals leave packed pages sparse */
+    SubjectTable(boolean packs) {
+        this.packs = packs;
+    }
 
     long memoryBytes() {
-        return OBJECT_BYTES + subjectBytes + 4L * buckets + changed.memoryBytes();
+        long packedBytes = packed == null ? 0 : packed.memoryBytes();
+        return OBJECT_BYTES + subjectBytes + 4L * buckets + changed.memoryBytes() + packedBytes;
     }
 
     boolean hasChanges() {
-        return !changed.isEmpty();
+        return !changed.isEmpty() || hasPacked();
+    }
+
+    private boolean hasPacked() {
+        return packed != null && !packed.isEmpty();
     }
 
     /** The changed subjects from this name on. */
-    SubjectCursor from(String name) {
-        return changed.from(name);
+    SubjectCursor from(String name) throws IOException {
+        return hasPacked() ? new MergingCursor(List.of(changed.from(name), packed.from(name))) : changed.from(name);
     }
 
     Subject get(String name, int hash) {
@@ -42,7 +63,7 @@ final class SubjectTable {
         while (subject != null && (subject.hash != hash || !subject.name().equals(name))) {
             subject = subject.nextInBucket;
         }
-        return subject;
+        return subject == null && hasPacked() ? packed.get(name) : subject;
     }
 
     static int hash(String name) {
@@ -68,17 +89,46 @@ final class SubjectTable {
     void changed(Subject subject, long bytesBefore) {
         if (subject.inTable) {
             subjectBytes += subject.memoryBytes() - bytesBefore;
-        } else {
+        }
+        if (subject.changed) {
+            return;
+        }
+        if (packs && size >= PACK_FROM_SUBJECTS && PackedSubjects.fits(subject)) {
+            pack(subject);
+            return;
+        }
+        if (subject.packed) {
+            packed.remove(subject);
+        }
+        if (!subject.inTable) {
             add(subject);
         }
-        if (!subject.changed) {
-            subject.changed = true;
-            changed.add(subject);
+        subject.changed = true;
+        changed.add(subject);
+    }
+
+    private void pack(Subject subject) {
+        if (subject.inTable) {
+            unlink(subject);
         }
+        if (packed == null) {
+            packed = new PackedSubjects();
+        }
+        packed.put(subject);
     }
 
     /** Forgets a changed subject. */
     void remove(Subject subject) {
+        if (subject.packed) {
+            packed.remove(subject);
+            return;
+        }
+        changed.remove(subject);
+        subject.changed = false;
+        unlink(subject);
+    }
+
+    private void unlink(Subject subject) {
         int bucket = bucketOf(subject.hash);
         Subject before = head(bucket);
         if (before == subject) {
@@ -89,10 +139,8 @@ final class SubjectTable {
             }
             before.nextInBucket = subject.nextInBucket;
         }
-        changed.remove(subject);
         subject.nextInBucket = null;
         subject.inTable = false;
-        subject.changed = false;
         subjectBytes -= subject.memoryBytes();
         size--;
     }
