@@ -6,6 +6,7 @@ import io.penstock.jetstream.state.consumer.ConsumerTable;
 import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.jetstream.state.index.LostSequences;
+import io.penstock.jetstream.state.index.SequenceBitmap;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
@@ -534,7 +535,8 @@ public final class StreamMachine implements Checkpointed {
         SubjectFilter filter = ConsumerState.filterOf(consumer);
         long subjects =
                 filter.isLiteral() ? filter.patterns().size() : store.state().subjects();
-        long initial = listsSubjects ? subjects * 2 * Long.BYTES : 0;
+        long span = store.state().lastSequence() - store.state().firstSequence();
+        long initial = listsSubjects ? SequenceBitmap.memoryBytesOf(subjects, span) : 0;
         return ConsumerState.memoryBytes(name, consumer) + ENCODED_CONSUMER_BYTES + initial;
     }
 

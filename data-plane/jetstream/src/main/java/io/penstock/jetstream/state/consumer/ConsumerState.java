@@ -3,6 +3,7 @@ package io.penstock.jetstream.state.consumer;
 import static io.penstock.jetstream.state.index.LongTable.NONE;
 
 import io.penstock.jetstream.state.index.LongTable;
+import io.penstock.jetstream.state.index.SequenceBitmap;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteReader;
@@ -121,9 +122,9 @@ public final class ConsumerState {
     }
 
     /** Begins with these sequences, which nobody changes any more, then goes on behind {@code last}. */
-    public void startWith(LongTable sequences, long last) {
-        startAt(sequences.isEmpty() ? last + 1 : sequences.get(sequences.first(), 0));
-        initial = sequences.isEmpty() ? null : new InitialSequences(sequences, last);
+    public void startWith(SequenceBitmap sequences, long last) {
+        startAt(sequences.size() == 0 ? last + 1 : sequences.after(0));
+        initial = sequences.size() == 0 ? null : new InitialSequences(sequences, last);
     }
 
     /** How long a delivery may stay unanswered, nanoseconds; {@code deliveries} counts from 1. */

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.state.consumer;
 
 import io.penstock.jetstream.state.index.LongTable;
+import io.penstock.jetstream.state.index.SequenceBitmap;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.Arrays;
@@ -12,21 +13,21 @@ import java.util.stream.LongStream;
  *
  * @param resumeAfter behind this sequence the consumer goes on as usual
  */
-record InitialSequences(LongTable sequences, long resumeAfter) {
+record InitialSequences(SequenceBitmap sequences, long resumeAfter) {
     /** Reads what {@link #listed} gave; null when that is nothing. */
     static InitialSequences of(LongStream listed) {
         long[] all = listed.toArray();
         if (all.length == 0) {
             return null;
         }
-        LongTable sequences = LongTable.ofWidth(1);
+        SequenceBitmap sequences = new SequenceBitmap();
         Arrays.stream(all, 0, all.length - 1).forEach(sequences::add);
         return new InitialSequences(sequences, all[all.length - 1]);
     }
 
     /** As checkpoints and backups list them: the sequences, followed by {@link #resumeAfter}. */
     LongStream listed() {
-        return LongStream.concat(keys(sequences), LongStream.of(resumeAfter));
+        return LongStream.concat(sequences.stream(), LongStream.of(resumeAfter));
     }
 
     /** The keys of a table, which may be null. */
@@ -44,8 +45,7 @@ record InitialSequences(LongTable sequences, long resumeAfter) {
 
     /** The first of the sequences behind this one, 0 when there is none. */
     long after(long sequence) {
-        int at = sequences.ceiling(sequence + 1);
-        return at == LongTable.NONE ? 0 : sequences.get(at, 0);
+        return sequences.after(sequence);
     }
 
     /** @param initial may be null */

@@ -1,6 +1,6 @@
 package io.penstock.jetstream.state.consumer;
 
-import io.penstock.jetstream.state.index.LongTable;
+import io.penstock.jetstream.state.index.SequenceBitmap;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.DeliverPolicy;
@@ -38,7 +38,7 @@ public final class StartSearches {
         private final long last;
 
         /** Null when only the highest is wanted. */
-        private final LongTable sequences;
+        private final SequenceBitmap sequences;
 
         /** Subjects ahead of the search that were taken before they changed. */
         private final Set<String> pinned = new HashSet<>();
@@ -49,7 +49,7 @@ public final class StartSearches {
         Search(SubjectFilter filter, long last, boolean perSubject) {
             this.filter = filter;
             this.last = last;
-            this.sequences = perSubject ? LongTable.ofWidth(1) : null;
+            this.sequences = perSubject ? new SequenceBitmap() : null;
         }
 
         void take(long sequence) {

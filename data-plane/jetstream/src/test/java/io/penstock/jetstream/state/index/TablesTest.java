@@ -62,6 +62,24 @@ class TablesTest {
     }
 
     @Test
+    void aSequenceBitmapIsASortedSet() {
+        for (long span : new long[] {4_000, 400_000, Long.MAX_VALUE}) {
+            SequenceBitmap bitmap = new SequenceBitmap();
+            TreeSet<Long> model = new TreeSet<>();
+            for (int i = 0; i < 10_000; i++) {
+                long sequence = random.nextLong(1, span);
+                Long higher = model.higher(sequence);
+                assertThat(bitmap.after(sequence)).isEqualTo(higher == null ? 0 : higher);
+                assertThat(bitmap.contains(sequence)).isNotEqualTo(model.add(sequence));
+                bitmap.add(sequence);
+            }
+            assertThat(bitmap.stream().boxed().toList()).isEqualTo(List.copyOf(model));
+            assertThat(bitmap.size()).isEqualTo(model.size());
+            assertThat(bitmap.memoryBytes()).isLessThan(SequenceBitmap.memoryBytesOf(model.size(), span));
+        }
+    }
+
+    @Test
     void sortedPagesAreASortedSetAndTheirCopiesStayAsTheyWere() {
         SortedPages<Integer, Integer> pages = new SortedPages<>(value -> value);
         TreeSet<Integer> model = new TreeSet<>();
