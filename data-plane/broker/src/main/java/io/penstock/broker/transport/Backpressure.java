@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * <pre>
  *   waiting bytes of the receiver
  *   up to 1 MiB          nothing happens
- *   up to 75 % of max    publishers wait until it has caught up, 2 ms at most, and not again before it has
+ *   up to 75 % of max    publishers wait until it has caught up, 10 ms at most, and not again before it has
  *   up to max            publishers are stalled after each burst, see {@link Stall}
  *   above max            the receiver is a slow consumer and is closed
  * </pre>
@@ -24,7 +24,9 @@ public final class Backpressure {
     /** Small enough for the processor's caches, large enough to keep a socket busy. */
     private static final long SOFT_PENDING = 1024 * 1024;
 
-    private static final long SOFT_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** A full socket is writable again only when a third of its buffer is free, which takes a fast reader several ms. */
+    private static final long SOFT_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     private static final long STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
     private static final long LONG_STALL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 

@@ -115,16 +115,15 @@ public abstract class InputHandler extends ChannelInboundHandlerAdapter {
 
     private void read(ByteBuf bytes) {
         ReadBuffer input = lane.readBuffer();
-        int length = input.open(bytes);
+        input.open(bytes);
         try {
-            int position = 0;
-            while (position < length && !isStopped() && deferred.isEmpty()) {
-                int to = Math.min(length, position + window());
-                input.load(position, to);
-                position = parse(input.array(), position, to);
+            while (input.remaining() > 0 && !isStopped() && deferred.isEmpty()) {
+                int to = Math.min(input.remaining(), window());
+                input.load(0, to);
+                input.advance(parse(input.array(), 0, to));
             }
-            if (position < length && !connection.isClosing()) {
-                defer(input, position, length - position);
+            if (input.remaining() > 0 && !connection.isClosing()) {
+                defer(input);
             }
         } finally {
             input.close();
@@ -135,13 +134,14 @@ public abstract class InputHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void defer(ReadBuffer input, int position, int count) {
-        byte[] lent = deferred.isEmpty() && pauses == 0 ? input.lendRest(position) : null;
+    private void defer(ReadBuffer input) {
+        int count = input.remaining();
+        byte[] lent = deferred.isEmpty() && pauses == 0 ? input.lendRest() : null;
         if (lent != null) {
             borrowed = lent;
             offset = lent.length - count;
         }
-        deferred.add(lent == null ? input.rest(position) : lent);
+        deferred.add(lent == null ? input.rest() : lent);
         deferredBytes += count;
     }
 

@@ -24,12 +24,21 @@ public final class ReadBuffer implements InputSource {
     private int length;
     private SharedBuffer shared;
 
-    /** Takes the next bytes of a buffer and returns their number. */
-    int open(ByteBuf read) {
+    /** Takes the next bytes of a buffer. */
+    void open(ByteBuf read) {
         bytes = read;
         base = read.readerIndex();
         length = Math.min(read.readableBytes(), CAPACITY);
+    }
+
+    int remaining() {
         return length;
+    }
+
+    /** Drops parsed bytes. The next window reuses the start of the array, which is still in the CPU cache. */
+    void advance(int count) {
+        base += count;
+        length -= count;
     }
 
     void close() {
@@ -62,19 +71,19 @@ public final class ReadBuffer implements InputSource {
         return shared;
     }
 
-    /** A copy of everything from this position on. */
-    byte[] rest(int from) {
-        byte[] copy = new byte[length - from];
-        bytes.getBytes(base + from, copy);
+    /** A copy of the remaining bytes. */
+    byte[] rest() {
+        byte[] copy = new byte[length];
+        bytes.getBytes(base, copy);
         return copy;
     }
 
     /** As {@link #rest}, at the end of the spare array; null when another connection has that. */
-    byte[] lendRest(int from) {
+    byte[] lendRest() {
         byte[] lent = spare;
         if (lent != null) {
             spare = null;
-            bytes.getBytes(base + from, lent, CAPACITY - (length - from), length - from);
+            bytes.getBytes(base, lent, CAPACITY - length, length);
         }
         return lent;
     }

@@ -26,8 +26,10 @@ final class ReadHolds {
     /** False when it was held for this reason already. */
     boolean add(int reason) {
         boolean added = (held & reason) == 0;
-        held |= reason;
-        channel.config().setAutoRead(false);
+        if (added) {
+            held |= reason;
+            channel.config().setAutoRead(false);
+        }
         return added;
     }
 
