@@ -1,3 +1,4 @@
+import { fileURLToPath } from 'node:url';
 import { defineConfig } from '@playwright/test';
 
 const browser = {
@@ -20,7 +21,7 @@ export default defineConfig({
   fullyParallel: false,
   timeout: 400_000,
   expect: { timeout: 60_000 },
-  reporter: [['list']],
+  reporter: [[fileURLToPath(new URL('support/node-logs.ts', import.meta.url))], ['list']],
   use: { ...browser, actionTimeout: 60_000, trace, screenshot: 'only-on-failure', viewport: { width: 1440, height: 900 } },
   projects: [
     // Without a GPU, each open page that animates a flow keeps drawing on the processor.
