@@ -15,6 +15,7 @@ import io.penstock.consensus.raft.rpc.Replies;
 import io.penstock.consensus.raft.rpc.TransferProbe;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.LongConsumer;
 
 /** The side of a group that its node drives: requests of other nodes, changes of links, and time. Any thread. */
 public final class GroupEndpoint {
@@ -26,6 +27,9 @@ public final class GroupEndpoint {
     private final SnapshotTransfer copies;
     private final ApplyQueue applyQueue;
 
+    /** Gets the term of each vote request, on the loop. */
+    private final LongConsumer challenged;
+
     GroupEndpoint(
             ReplicaState state,
             EngineHandle handle,
@@ -33,7 +37,8 @@ public final class GroupEndpoint {
             Elections elections,
             Replication replication,
             SnapshotTransfer copies,
-            ApplyQueue applyQueue) {
+            ApplyQueue applyQueue,
+            LongConsumer challenged) {
         this.state = state;
         this.handle = handle;
         this.lease = lease;
@@ -41,6 +46,7 @@ public final class GroupEndpoint {
         this.replication = replication;
         this.copies = copies;
         this.applyQueue = applyQueue;
+        this.challenged = challenged;
     }
 
     /** Checks whether the leader is missing; one thread at a time. */
@@ -91,6 +97,9 @@ public final class GroupEndpoint {
     }
 
     void vote(NodeImpl engine, RequestVoteRequest vote, Replies replies) {
+        if (!vote.getPreVote()) {
+            applyQueue.event(() -> challenged.accept(vote.getTerm()));
+        }
         elections.vote(engine, vote, replies);
     }
 

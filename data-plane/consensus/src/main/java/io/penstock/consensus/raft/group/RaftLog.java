@@ -22,7 +22,6 @@ import io.penstock.consensus.raft.membership.PeerNames;
 import io.penstock.consensus.raft.rpc.LinkRpcClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -60,6 +59,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
     private StateMachine machine;
 
     private long lastTimestamp;
+    private int unsettled;
 
     /** Written by the loop. */
     private volatile Role role = Role.STOPPED;
@@ -69,16 +69,6 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
     private volatile long applied;
     private volatile long pendingBytes;
     private volatile boolean closing;
-
-    /** Leadership on its way to another node. Owned by the loop. */
-    private static final class Transfer {
-        private CompletableFuture<Void> done;
-        private final ArrayDeque<Proposal> held = new ArrayDeque<>();
-
-        boolean active() {
-            return done != null;
-        }
-    }
 
     /** @param closed is called on the loop once the group has stopped applying entries */
     public RaftLog(NodeContext node, String name, GroupLoop loop, Snapshots snapshots, Consumer<RaftLog> closed) {
@@ -95,7 +85,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         this.replication = new Replication(node, state, handle, loop, this::idleLeader);
         this.runner = new GroupEngine(
                 node, state, handle, lease, replication, new GroupMachine(this, delivery), this::yieldLeadership);
-        this.endpoint = new GroupEndpoint(state, handle, lease, elections, replication, copies, delivery);
+        this.endpoint = new GroupEndpoint(state, handle, lease, elections, replication, copies, delivery, this::challenged);
         this.changes = new MemberChanges(node, state, handle, this::role, delivery, loop);
         this.checkpoints = new CheckpointRounds(node, this, state, handle, delivery);
     }
@@ -131,6 +121,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         ByteBuffer data = EntryCodec.data(entry, length, lastTimestamp, async);
         Proposal proposal = new Proposal(data, length, attachment, this);
         pendingBytes(length);
+        unsettled++;
         if (role != Role.LEADER || closing) {
             refuse(proposal);
         } else if (transfer.active()) {
@@ -164,8 +155,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
     public void failed(Proposal proposal, Throwable cause) {
         delivery.event(() -> {
             if (!proposal.settled) {
-                proposal.settled = true;
-                pendingBytes(-proposal.length);
+                settle(proposal);
                 machine.failed(proposal.attachment, cause);
             }
         });
@@ -176,8 +166,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         Proposal proposal = entry.proposal();
         Object attachment = null;
         if (proposal != null && !proposal.settled) {
-            proposal.settled = true;
-            pendingBytes(-proposal.length);
+            settle(proposal);
             attachment = proposal.attachment;
         }
         if (entry.index() <= applied || role == Role.STOPPED) {
@@ -214,6 +203,14 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         return role == Role.LEADER && pendingBytes == 0;
     }
 
+    private void settle(Proposal proposal) {
+        proposal.settled = true;
+        pendingBytes(-proposal.length);
+        if (--unsettled == transfer.held.size()) {
+            offerLeadership(transfer.done);
+        }
+    }
+
     /** Only the loop writes it; others read. */
     private void pendingBytes(long change) {
         long now = pendingBytes + change;
@@ -232,7 +229,9 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         if (isBygone(newTerm)) {
             return;
         }
-        lease.leads(newTerm, System.nanoTime());
+        if (newTerm != transfer.term) {
+            lease.leads(newTerm, System.nanoTime());
+        }
         LinkRpcClient client = handle.client();
         if (client != null) {
             client.forgetFollowers();
@@ -245,7 +244,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
 
     @Override
     public void leadsNoMore(Status status) {
-        // While leadership is handed over nobody is told before it has another leader, or the old one again.
+        // While leadership is handed over the role stays until the successor stands for election.
         if (!(transfer.active() && status.getRaftError() == RaftError.ETRANSFERLEADERSHIP)) {
             become(state.votes() ? Role.CANDIDATE : Role.LEARNER, "", term);
         }
@@ -361,8 +360,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
 
     @Override
     public CompletionStage<Void> transferLeadership(String target) {
-        Node engine = handle.get();
-        if (role != Role.LEADER || engine == null) {
+        if (role != Role.LEADER || handle.get() == null) {
             return failedStage("group " + name + " is not led from node " + node.name());
         }
         if (transfer.active()) {
@@ -375,8 +373,27 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         transfer.done = done;
+        transfer.term = term;
+        transfer.target = chosen;
+        if (unsettled == 0) {
+            offerLeadership(done);
+        } else {
+            loop.schedule(Transfer.MAX_DRAIN_NANOS, () -> offerLeadership(done));
+        }
+        return done;
+    }
+
+    private void offerLeadership(CompletableFuture<Void> done) {
+        String chosen = transfer.target;
+        if (chosen == null || transfer.done != done) {
+            return;
+        }
+        transfer.target = null;
+        Node engine = handle.get();
         node.later(0, () -> {
-            Status status = engine.transferLeadershipTo(PeerNames.peer(chosen));
+            Status status = engine == null
+                    ? new Status(RaftError.ENODESHUTDOWN, "the engine has stopped")
+                    : engine.transferLeadershipTo(PeerNames.peer(chosen));
             if (!status.isOk() || chosen.equals(node.name())) {
                 delivery.event(() -> {
                     if (transfer.done == done) {
@@ -385,7 +402,13 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
                 });
             }
         });
-        return done;
+    }
+
+    /** Gives up the role once the successor stands, so that this node has stopped serving before that one begins. */
+    private void challenged(long newTerm) {
+        if (transfer.active() && role == Role.LEADER && newTerm > term && unsettled == transfer.held.size()) {
+            become(Role.CANDIDATE, "", term);
+        }
     }
 
     /** The disk takes nothing here: hands leadership on if there is anyone to take it. Any thread. */
@@ -405,6 +428,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
     private void endTransfer(String failure, boolean submit) {
         CompletableFuture<Void> done = transfer.done;
         transfer.done = null;
+        transfer.target = null;
         while (!transfer.held.isEmpty()) {
             Proposal held = transfer.held.remove();
             if (submit && role == Role.LEADER) {
