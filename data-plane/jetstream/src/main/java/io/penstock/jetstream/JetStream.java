@@ -410,6 +410,11 @@ public final class JetStream implements AutoCloseable {
         }
 
         @Override
+        public void requestUndelivered(String account, String subject, String reply) {
+            dropped.undelivered(account, subject, reply);
+        }
+
+        @Override
         public byte[] refusal(String subject) {
             return JsApi.notEnabled(subject);
         }

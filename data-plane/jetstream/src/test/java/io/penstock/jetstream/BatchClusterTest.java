@@ -128,7 +128,7 @@ class BatchClusterTest {
     }
 
     @Test
-    void aCommitThatMeetsAMoveStoresNothingAndItsRepeatIsRefused() {
+    void aCommitThatMeetsAMoveStoresNothingAndIsRefused() {
         TestingNodes nodes = new TestingNodes(13);
         nodes.create("S", ATOMIC);
         stage(nodes, "b", 1, 2);
@@ -142,8 +142,8 @@ class BatchClusterTest {
         nodes.send("s.3", answer.subject, "m3", headers("b", 3, true));
         nodes.cluster.runUntil(() -> nodes.group("S").equals(OTHER) && nodes.stream("S") != null, 60 * SECOND);
         nodes.cluster.run(2 * SECOND);
-        // A fenced stream drops a batch's message without an answer, so the client repeats it.
-        assertThat(answer.messages).isEmpty();
+        assertThat(answer.messages).hasSize(1);
+        assertThat(answer.messages.getFirst().payload()).contains("\"err_code\":10176");
         assertThat(commit(nodes, "b", 3).at("/error/err_code").asInt()).isEqualTo(10176);
         assertThat(nodes.api("STREAM.INFO.S", "").at("/state/messages").asInt()).isZero();
         stage(nodes, "c", 1, 2);

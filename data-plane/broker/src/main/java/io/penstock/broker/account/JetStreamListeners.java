@@ -38,6 +38,12 @@ public final class JetStreamListeners {
         }
     }
 
+    void requestUndelivered(Account account, String subject, String reply) {
+        for (AccountListener listener : listeners) {
+            listener.requestUndelivered(account.name(), subject, reply);
+        }
+    }
+
     /** As {@link AccountListener#refusal}; null on a server without JetStream. */
     public byte[] refusal(String subject) {
         Iterator<AccountListener> all = listeners.iterator();

@@ -9,6 +9,7 @@ import io.penstock.broker.context.EventListeners;
 import io.penstock.broker.context.NodeState;
 import io.penstock.broker.internal.AccountListener;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.Routers;
 import java.util.Collection;
 import java.util.Collections;
@@ -129,5 +130,19 @@ public final class LocalRegistry implements AccountRegistry {
     @Override
     public void removeListener(AccountListener listener) {
         context.jetStream().remove(listener);
+    }
+
+    /** A message from another node reached nobody. It may be for a stream whose leader has just left this node. */
+    public void undelivered(Envelope message) {
+        Account account = message.account();
+        // A gateway offers an unwanted message to all nodes, so another node may have taken it.
+        if (!message.replySlice().isEmpty()
+                && !message.isFromRegion()
+                && message.shownSlice().isEmpty()
+                && message.trace() == null
+                && account.jetStream() != null
+                && !account.hasInterest(message.subject())) {
+            context.jetStream().requestUndelivered(account, message.subject(), message.reply());
+        }
     }
 }

@@ -14,6 +14,9 @@ public interface AccountListener {
     /** A restriction dropped a publish whose sender may be waiting for a stream's answer; on the client's event loop. */
     default void publishRestricted(String account, String subject, String reply) {}
 
+    /** A request from another node found no subscriber here, and none is known elsewhere; on the route's event loop. */
+    default void requestUndelivered(String account, String subject, String reply) {}
+
     /**
      * The answer to a request of the API that nobody took, of an account without JetStream; on the client's event loop.
      *

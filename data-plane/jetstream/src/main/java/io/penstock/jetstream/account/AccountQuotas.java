@@ -55,6 +55,18 @@ public final class AccountQuotas {
                     release();
                     waiter.unknown(cause);
                 }
+
+                @Override
+                public void notProposed(Throwable cause) {
+                    release();
+                    waiter.notProposed(cause);
+                }
+
+                @Override
+                public void moving() {
+                    release();
+                    waiter.moving();
+                }
             };
         }
     }

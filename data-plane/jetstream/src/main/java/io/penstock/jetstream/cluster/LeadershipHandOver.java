@@ -18,6 +18,9 @@ public final class LeadershipHandOver {
     /** How long consumer progress may take into the logs before leadership is handed over all the same. */
     private static final long SETTLE_NANOS = 1_000_000_000L;
 
+    /** How long this node stays after a transfer, so that the new leader can ask which requests it skipped. */
+    private static final long LINGER_NANOS = 300_000_000L;
+
     private final GroupHosts hosts;
     private final LocalGroups groups;
     private final MetaMachine machine;
@@ -55,7 +58,7 @@ public final class LeadershipHandOver {
         for (LocalGroup group : all) {
             if (group.log().role() == Role.LEADER && !group.successors().isEmpty()) {
                 Runnable transferred = transfers.part();
-                group.change(log -> log.transferLeadership(""), control, failure -> transferred.run());
+                group.change(log -> log.transferLeadership(""), control, failure -> control.schedule(failure == null ? LINGER_NANOS : 0, transferred));
             }
         }
         transfers.start();

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
  * @param account the account on the loop that has the request now
  * @param subject the subject without a domain: begins with {@code $JS.API.}
  * @param reply where the answer goes; null when nobody wants one
- * @param heard when it reached this node, by its steady clock. A node that leads only since then ignores it, because the
- *     former leader answers it
+ * @param heard when it reached this node, by its steady clock. A node that leads only since then skips it, because the
+ *     former leader may have run it
  * @param answered runs, on any loop, when this node sends the answer; may be null
  */
 public record ApiCall(
@@ -66,5 +66,16 @@ public record ApiCall(
     /** Runs {@code action} with this request on the loop of another host, and ends the turn there. */
     public void continueOn(GroupHost host, Consumer<ApiCall> action) {
         host.execute(() -> action.accept(on(host.account(account.name()))));
+    }
+
+    /** The same request, as if it had reached this node at another time. */
+    public ApiCall heardAt(long steady) {
+        return new ApiCall(account, subject, reply, headers, body, origin, steady, scope, answered);
+    }
+
+    /** Leaves the request to the next leader. It must have had no effect and no answer on this node. */
+    public void skip() {
+        GroupHosts hosts = account.host().hosts();
+        continueOn(hosts.control(), moved -> hosts.catalog().skipped(moved));
     }
 }

@@ -51,7 +51,7 @@ public final class ApiSubjects {
     }
 
     /** The name of the stream whose leader answers the request; null when the catalog does. */
-    static String leaderOf(String subject) {
+    public static String leaderOf(String subject) {
         boolean ofLeader = subject.startsWith(STREAM)
                 ? !startsWithAny(subject, STREAM.length(), CATALOG)
                 : subject.startsWith("CONSUMER.", API.length()) || subject.startsWith("DIRECT.", API.length());

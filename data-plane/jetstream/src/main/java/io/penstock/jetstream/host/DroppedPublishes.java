@@ -1,5 +1,6 @@
 package io.penstock.jetstream.host;
 
+import io.penstock.broker.internal.InternalClient;
 import io.penstock.jetstream.account.Restrictions;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.PubAcks;
@@ -8,7 +9,7 @@ import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Answers publishes that the broker dropped for a restricted account, if a stream would have answered them. Any thread. */
+/** Answers publishes that the broker dropped, if a stream would have answered them. Any thread. */
 public final class DroppedPublishes {
     /** Answers that may wait for the control loop. Further publishers get only the broker's error. */
     private static final int MAX_WAITING_ANSWERS = 256;
@@ -20,6 +21,24 @@ public final class DroppedPublishes {
         this.hosts = hosts;
     }
 
+    /** Sends "no responders" for a publish, pull or direct get that was in flight while its stream left this node. */
+    public void undelivered(String account, String subject, String reply) {
+        InternalClient client = hosts.accounts().get(account).access().client();
+        if (client != null && isForStream(account, subject)) {
+            client.noResponders(subject, reply);
+            client.flush();
+        }
+    }
+
+    private boolean isForStream(String account, String subject) {
+        if (subject.startsWith("$JS.API.")) {
+            return ApiSubjects.asksForMessages(subject);
+        }
+        StreamConfig stream = hosts.control().clustered() ? hosts.catalog().streamFor(account, Subjects.toUtf8(subject)) : null;
+        return stream != null && !stream.noAck();
+    }
+
+    /** Answers a publish of a restricted account. */
     public void answer(String accountName, String subject, String reply) {
         if (waitingAnswers.incrementAndGet() > MAX_WAITING_ANSWERS) {
             waitingAnswers.decrementAndGet();

@@ -112,6 +112,9 @@ public final class RequestRouter {
     }
 
     private void route(ApiCall call) {
+        if (call.account().host().isControl()) {
+            hosts.catalog().heard(call);
+        }
         String name = ApiSubjects.leaderOf(call.subject());
         StreamLeader stream = name == null ? null : streams.stream(name);
         if (stream != null) {

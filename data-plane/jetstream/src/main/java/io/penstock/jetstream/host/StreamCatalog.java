@@ -31,8 +31,14 @@ public interface StreamCatalog {
     /** Passes a request about dead letters on to its stream, if that is in another region. */
     default void forwardLetters(ApiCall call) {}
 
-    /** The account's stream, on any node, that takes messages of this subject; null when there is none. */
+    /** The account's stream, on any node, that takes messages of this subject, or null. In a cluster, any thread. */
     default StreamConfig streamFor(String account, String subject) {
         return null;
     }
+
+    /** A request has arrived, whichever loop or node is to answer it. */
+    default void heard(ApiCall call) {}
+
+    /** See {@link ApiCall#skip}. */
+    default void skipped(ApiCall call) {}
 }

@@ -163,12 +163,16 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
     /** A message came that is for the other group. */
     @Override
     public void take(Incoming command) {
-        if (command instanceof PublishCommand message && message.batch() == null && !isOver()) {
+        if (command instanceof PublishCommand message && canForward(message) && !isOver()) {
             waiting.add(message);
             pass();
         } else {
             command.missed();
         }
+    }
+
+    private boolean canForward(PublishCommand message) {
+        return message.batch() == null || message.early() || group.assignments().deduplicatesForwardedBatches();
     }
 
     /** The stream is gone from this group. */

@@ -7,6 +7,7 @@ import io.penstock.jetstream.api.cluster.BalancerApi;
 import io.penstock.jetstream.api.cluster.ClusterCatalog;
 import io.penstock.jetstream.api.cluster.ClusterChanges;
 import io.penstock.jetstream.api.cluster.LeaderRouting;
+import io.penstock.jetstream.api.cluster.RequestTakeover;
 import io.penstock.jetstream.api.cluster.StreamLists;
 import io.penstock.jetstream.api.cluster.SystemApi;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
@@ -16,7 +17,7 @@ import io.penstock.jetstream.cluster.rpc.PeerRpc;
 import io.penstock.jetstream.host.GroupHosts;
 
 /** Builds the parts of the API that a member of a cluster has. */
-record ClusterApiWiring(ClusterCatalog catalog, SystemApi system, Adoption adoption) {
+record ClusterApiWiring(ClusterCatalog catalog, SystemApi system, Adoption adoption, RequestTakeover takeover) {
     static ClusterApiWiring of(GroupHosts hosts, ClusterSettings settings, ClusterParts parts) {
         MetaMachine machine = parts.machine();
         PeerRpc rpc = parts.rpc();
@@ -24,12 +25,14 @@ record ClusterApiWiring(ClusterCatalog catalog, SystemApi system, Adoption adopt
         StreamLists lists = new StreamLists(hosts, machine, rpc);
         JoiningNodes joining =
                 new JoiningNodes(machine, parts.statuses(), rpc, hosts.control().loop(), settings.name());
+        RequestTakeover takeover = new RequestTakeover(hosts, machine, rpc, settings.name());
         ClusterCatalog catalog = new ClusterCatalog(
                 machine,
-                new LeaderRouting(hosts, machine, parts.membership(), joining, rpc),
+                new LeaderRouting(hosts, machine, parts.membership(), joining, rpc, takeover),
                 lists,
                 new AccountInfo(settings.name(), machine, rpc, parts.statuses(), parts.usage(), parts.meter()),
-                new ClusterChanges(hosts, machine, parts.placer(), lists, queue));
+                new ClusterChanges(hosts, machine, parts.placer(), lists, queue),
+                takeover);
         return new ClusterApiWiring(
                 catalog,
                 new SystemApi(
@@ -39,6 +42,7 @@ record ClusterApiWiring(ClusterCatalog catalog, SystemApi system, Adoption adopt
                         settings,
                         parts.membership(),
                         new BalancerApi(settings.cluster(), machine, parts.balancer())),
-                new Adoption(hosts, machine, queue, rpc));
+                new Adoption(hosts, machine, queue, rpc),
+                takeover);
     }
 }

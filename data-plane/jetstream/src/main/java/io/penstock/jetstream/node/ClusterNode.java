@@ -222,6 +222,7 @@ public final class ClusterNode implements ClusterMember {
     }
 
     private void step(boolean statusDue) {
+        api.takeover().step();
         parts.statuses().publishAccountChanges();
         if (statusDue) {
             parts.statuses().publish();
@@ -277,6 +278,7 @@ public final class ClusterNode implements ClusterMember {
             parts.memory().update(account);
             parts.assignments().removed(generation);
             streams.changed(account, stream);
+            api.takeover().streamsChanged(account);
         }
 
         @Override
@@ -289,6 +291,7 @@ public final class ClusterNode implements ClusterMember {
             LOG.info("metadata: {}, led by {}", role, leader.isEmpty() ? "nobody" : leader);
             parts.balancer().leaderChanged();
             if (role == Role.LEADER) {
+                api.takeover().leadsMetadata();
                 api.system().leads(machine.log().replicas());
             }
         }

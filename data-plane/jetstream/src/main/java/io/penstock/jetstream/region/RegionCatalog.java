@@ -56,7 +56,7 @@ final class RegionCatalog implements StreamCatalog {
             return local.handle(call, tokens);
         }
         if (!own.ledAt(call.heard())) {
-            // The former leader answers it.
+            local.skipped(call);
             return true;
         }
         if (!own.sure()) {
@@ -144,5 +144,15 @@ final class RegionCatalog implements StreamCatalog {
     @Override
     public StreamConfig streamFor(String account, String subject) {
         return local.streamFor(account, subject);
+    }
+
+    @Override
+    public void heard(ApiCall call) {
+        local.heard(call);
+    }
+
+    @Override
+    public void skipped(ApiCall call) {
+        local.skipped(call);
     }
 }

@@ -116,10 +116,8 @@ final class BatchCommit implements Incoming {
     @Override
     public void missed() {
         drop();
-        if (count > 1) {
-            // The other group cannot have the first messages, and has refused the last one if it heard it.
-            stream.notTaken(reply);
-        }
+        // The batch was complete before the fence, so the other group has received none of it.
+        stream.notTaken(reply);
     }
 
     byte[] headersOf(BatchRecord.Message message) {

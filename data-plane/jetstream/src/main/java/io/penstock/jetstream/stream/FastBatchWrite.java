@@ -76,11 +76,12 @@ final class FastBatchWrite implements Incoming {
     @Override
     public void missed() {
         drop();
+        stream.refuse(messages.getLast().reply(), JsError.BATCH_PUBLISH_UNKNOWN_BATCH_ID.of());
     }
 
     @Override
     public void notProposed(Throwable cause) {
-        drop();
+        missed();
     }
 
     @Override

@@ -108,7 +108,7 @@ final class Ownership {
 
     void deposed() {
         life.transitionTo(State.DEPOSED);
-        unpark().forEach(Incoming::drop);
+        unpark().forEach(heardElsewhere ? Incoming::drop : Incoming::missed);
     }
 
     /** Takes a publish that cannot be stored now. */

@@ -107,10 +107,10 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
     @Override
     public void missed() {
         drop();
-        if (batch == null) {
+        // The other group may have received a later message of a batch itself.
+        if (batch == null || early) {
             stream.notTaken(reply);
         }
-        // The other group hears of a batch by itself; a second message of one place would end it.
     }
 
     /** Whether its stream sees it for the first time; true once. */
@@ -135,7 +135,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
         verdict = decided;
     }
 
-    boolean early() {
+    public boolean early() {
         return early;
     }
 

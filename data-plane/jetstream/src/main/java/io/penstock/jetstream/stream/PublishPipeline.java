@@ -95,7 +95,16 @@ final class PublishPipeline {
             preview(command);
             return;
         }
-        if (ownership.state() == Ownership.State.DEPOSED || (command.met() && !takes(command))) {
+        if (ownership.state() == Ownership.State.DEPOSED) {
+            command.drop();
+            // Once the next leader listens, it may have received a new message too, unless both share a queue group.
+            boolean onlyHere = !command.met() || writer.account().loopContext().regional();
+            if (onlyHere || !writer.account().hasInterest(command.subject())) {
+                writer.notTaken(command.reply());
+            }
+            return;
+        }
+        if (command.met() && !takes(command)) {
             command.drop();
             return;
         }
@@ -178,7 +187,6 @@ final class PublishPipeline {
         }
         // With gateways both leaders are in one queue group, so only one of them hears a message.
         return arrival == null
-                || command.batch() != null
                 || writer.account().loopContext().regional()
                 || arrival.takes(command);
     }

@@ -2,6 +2,7 @@ package io.penstock.jetstream.api.cluster;
 
 import io.penstock.jetstream.api.catalog.RegionChecks;
 import io.penstock.jetstream.api.request.ResponseTypes;
+import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.backup.RestoreTarget;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.host.ApiCall;
@@ -21,14 +22,16 @@ public final class ClusterCatalog implements StreamCatalog {
     private final StreamLists lists;
     private final AccountInfo info;
     private final ClusterChanges changes;
+    private final RequestTakeover takeover;
 
     public ClusterCatalog(
-            MetaMachine machine, LeaderRouting routing, StreamLists lists, AccountInfo info, ClusterChanges changes) {
+            MetaMachine machine, LeaderRouting routing, StreamLists lists, AccountInfo info, ClusterChanges changes, RequestTakeover takeover) {
         this.machine = machine;
         this.routing = routing;
         this.lists = lists;
         this.info = info;
         this.changes = changes;
+        this.takeover = takeover;
     }
 
     @Override
@@ -103,6 +106,18 @@ public final class ClusterCatalog implements StreamCatalog {
     @Override
     public StreamConfig streamFor(String account, String subject) {
         String name = machine.overlapping(account, subject, "");
-        return name == null ? null : machine.state().stream(account, name).config();
+        StreamAssignment stream = name == null ? null : machine.state().stream(account, name);
+        return stream == null ? null : stream.config();
+    }
+
+    @Override
+    public void heard(ApiCall call) {
+        // A client may reuse its inbox, and the earlier request must not pass for this one.
+        takeover.forget(call);
+    }
+
+    @Override
+    public void skipped(ApiCall call) {
+        takeover.skip(call);
     }
 }

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.consensus.NotProposedException;
 import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.api.catalog.ChangeQueue;
 import io.penstock.jetstream.api.catalog.ConsumerLimitChanges;
@@ -239,8 +240,11 @@ public final class ClusterChanges {
 
             @Override
             public void failed(Throwable cause) {
-                // The outcome is unknown, so there is no answer.
                 change.end();
+                // After any other failure the outcome is unknown, so there is no answer.
+                if (cause instanceof NotProposedException) {
+                    change.call().skip();
+                }
             }
         });
     }

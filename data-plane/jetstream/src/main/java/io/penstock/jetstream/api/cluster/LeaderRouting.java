@@ -23,6 +23,9 @@ public final class LeaderRouting {
     /** An error waits this long, since another node may still send the answer. */
     static final long DELAY_NANOS = 500_000_000L;
 
+    /** While all nodes are online a leader is about to take over, so an error waits up to this many delays. */
+    private static final int MAX_DELAYS = 4;
+
     /** How soon a request that has to wait is tried again. */
     private static final long RETRY_NANOS = 50_000_000L;
 
@@ -36,14 +39,16 @@ public final class LeaderRouting {
     private final MembershipStatus membership;
     private final JoiningNodes joining;
     private final PeerRpc rpc;
+    private final RequestTakeover takeover;
 
     public LeaderRouting(
-            GroupHosts hosts, MetaMachine machine, MembershipStatus membership, JoiningNodes joining, PeerRpc rpc) {
+            GroupHosts hosts, MetaMachine machine, MembershipStatus membership, JoiningNodes joining, PeerRpc rpc, RequestTakeover takeover) {
         this.hosts = hosts;
         this.machine = machine;
         this.membership = membership;
         this.joining = joining;
         this.rpc = rpc;
+        this.takeover = takeover;
     }
 
     boolean leaderless() {
@@ -66,9 +71,10 @@ public final class LeaderRouting {
 
     private void route(ApiCall call, String type, BooleanSupplier waits, Answer answer) {
         if (!machine.leading()) {
+            takeover.skip(call);
             refuseWithoutLeader(call, type);
         } else if (!machine.ledAt(call.heard())) {
-            // The former leader answers it.
+            takeover.skip(call);
         } else if (!machine.sure() || waits.getAsBoolean()) {
             // Without the lease, another node may lead already.
             hosts.control().loop().schedule(RETRY_NANOS, () -> {
@@ -116,9 +122,10 @@ public final class LeaderRouting {
         if (stream != null && groupLeaderless(stream)) {
             later(call, () -> groupLeaderless(stream), () -> answerWithoutQuorum(call, type, stream));
         } else if (refuseWithoutLeader(call, type) || !machine.leading()) {
-            return true;
+            // Only the metadata leader reports a missing or offline stream.
         } else if (stream == null && machine.sure()) {
             Responder.error(call, type, JsError.STREAM_NOT_FOUND.of());
+            return true;
         } else if (stream == null) {
             refuseLater(
                     call,
@@ -128,6 +135,7 @@ public final class LeaderRouting {
         } else if (offline(stream)) {
             refuseLater(call, type, JsError.STREAM_OFFLINE.of(), () -> offline(stream));
         }
+        takeover.skip(call);
         return true;
     }
 
@@ -155,8 +163,18 @@ public final class LeaderRouting {
     }
 
     private void later(ApiCall call, BooleanSupplier still, Runnable answer) {
+        later(call, still, answer, MAX_DELAYS);
+    }
+
+    private void later(ApiCall call, BooleanSupplier still, Runnable answer, int delays) {
         hosts.control().loop().schedule(DELAY_NANOS, () -> {
-            if (still.getAsBoolean() && call.account().client() != null) {
+            if (!still.getAsBoolean() || call.account().client() == null) {
+                return;
+            }
+            if (delays > 1 && !machine.state().members().isEmpty() && machine.state().members().stream().allMatch(rpc::online)) {
+                later(call, still, answer, delays - 1);
+            } else {
+                takeover.forget(call);
                 answer.run();
             }
         });

@@ -239,7 +239,7 @@ public final class ConsumerChanges {
             return;
         }
         String action = exists ? "update" : "create";
-        Waiter waiter = hold.until(result -> {
+        Waiter waiter = hold.until(Calls.waiter(call, result -> {
             if (result instanceof ApplyResult.Refused refused) {
                 Responder.refused(call, CREATED, refused);
                 return;
@@ -249,7 +249,7 @@ public final class ConsumerChanges {
             } else {
                 created(call, stream, id, config, action);
             }
-        });
+        }));
         Runnable release = reserve(stream, bytes);
         if (exists) {
             DeferredCleanup.propose(stream.group(), stream.machine(), RecordType.CONSUMER_PUT, body, waiter);
@@ -361,7 +361,7 @@ public final class ConsumerChanges {
         StreamLeader stream = Calls.stream(call, streamName);
         ConsumerConfig config = ConsumerRequests.consumer(stream, name).config();
         byte[] body = new ByteWriter(32).text(name).toBytes();
-        DeferredCleanup.propose(stream.group(), stream.machine(), RecordType.CONSUMER_DELETE, body, result -> {
+        DeferredCleanup.propose(stream.group(), stream.machine(), RecordType.CONSUMER_DELETE, body, Calls.waiter(call, result -> {
             if (result == ApplyResult.Status.DONE) {
                 Responder.success(call, "consumer_delete_response");
                 call.account().advisories().consumer("DELETED", streamName, name, "delete");
@@ -369,7 +369,7 @@ public final class ConsumerChanges {
             } else {
                 Responder.error(call, "consumer_delete_response", JsError.CONSUMER_NOT_FOUND.of());
             }
-        });
+        }));
     }
 
     public void pause(ApiCall call, String streamName, String name) throws InvalidJsonException {
@@ -380,7 +380,7 @@ public final class ConsumerChanges {
         long now = call.account().host().loop().now();
         long nanos = until.equals(GoTime.ZERO) ? 0 : Math.max(0, GoTime.nanos(until));
         byte[] body = new ByteWriter(48).text(name).varint(nanos).toBytes();
-        stream.group().propose(RecordType.CONSUMER_PAUSE, stream.id(), body, result -> {
+        stream.group().propose(RecordType.CONSUMER_PAUSE, stream.id(), body, Calls.waiter(call, result -> {
             if (result instanceof ApplyResult.Refused refused) {
                 Responder.refused(call, "consumer_pause_response", refused);
                 return;
@@ -393,7 +393,7 @@ public final class ConsumerChanges {
             Responder.ok(call, "consumer_pause_response", fields);
             call.account().advisories().paused(streamName, name, paused, GoTime.format(until));
             AuditEvents.consumer(call, "update", streamName, config);
-        });
+        }));
     }
 
     public void reset(ApiCall call, String streamName, String name) throws InvalidJsonException {
@@ -406,7 +406,7 @@ public final class ConsumerChanges {
             checkReset(stream, consumer.config(), request.seq());
         }
         ConsumerConfig config = consumer.config();
-        proposeReset(stream, consumer, request.seq(), result -> {
+        proposeReset(stream, consumer, request.seq(), Calls.waiter(call, result -> {
             if (!(result instanceof ApplyResult.Count sequence)) {
                 Responder.error(call, RESET, JsError.CONSUMER_NOT_FOUND.of());
                 return;
@@ -417,7 +417,7 @@ public final class ConsumerChanges {
                 Responder.ok(call, RESET, headers, info.put("reset_seq", sequence.value()));
                 AuditEvents.consumer(call, "update", streamName, config);
             });
-        });
+        }));
     }
 
     private static void checkReset(StreamLeader stream, ConsumerConfig config, long sequence) {

@@ -1,7 +1,9 @@
 package io.penstock.jetstream.api.request;
 
 import io.penstock.broker.ServerIdentity;
+import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.InvalidJsonException;
@@ -9,6 +11,7 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import java.io.Serial;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /** What the handlers of all requests need: the stream that a request names, its body, and its API level. */
@@ -27,10 +30,12 @@ public final class Calls {
             this.unsure = unsure;
         }
 
-        /** Has the request handled again once the leader is sure of its lease. Any other node answers by itself. */
+        /** Has the request handled again once the leader is sure of its lease, or leaves it to the next leader. */
         public void retry(ApiCall call) {
             if (unsure != null) {
                 unsure.whenSure(() -> call.account().requests().answer(call));
+            } else {
+                call.skip();
             }
         }
     }
@@ -62,17 +67,36 @@ public final class Calls {
         return stream;
     }
 
-    /** Whether a request that had to wait may go on with its stream. If not, it is answered where that is this node's task. */
+    /** Whether a request that had to wait may go on with its stream. If not, it gets an error. */
     public static boolean stillLed(ApiCall call, String type, StreamLeader stream) {
         if (stream.equals(call.account().stream(stream.name()))
                 && call.account().client() != null) {
             return true;
         }
         // In a cluster the stream may live on under another leader, and the client asks again.
-        if (!stream.group().clustered()) {
-            Responder.error(call, type, JsError.STREAM_NOT_FOUND.of());
-        }
+        JsError error = stream.group().clustered() ? JsError.CLUSTER_NOT_AVAIL : JsError.STREAM_NOT_FOUND;
+        Responder.error(call, type, error.of());
         return false;
+    }
+
+    /** Waits for a request's only record. If that certainly had no effect, the stream's next leader gets the request. */
+    public static Waiter waiter(ApiCall call, Consumer<ApplyResult> applied) {
+        return new Waiter() {
+            @Override
+            public void applied(ApplyResult result) {
+                applied.accept(result);
+            }
+
+            @Override
+            public void moving() {
+                call.skip();
+            }
+
+            @Override
+            public void notProposed(Throwable cause) {
+                call.skip();
+            }
+        };
     }
 
     /** Reads a body that may be left out: nothing, and what is no JSON object or array, reads as an empty object. */

@@ -50,6 +50,8 @@ public final class Responder {
     public static void refused(ApiCall call, String type, ApplyResult.Refused refused) {
         if (refused != ApplyResult.GONE || !call.account().host().clustered()) {
             error(call, type, refused.error());
+        } else {
+            call.skip();
         }
     }
 

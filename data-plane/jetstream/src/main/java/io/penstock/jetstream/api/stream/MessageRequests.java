@@ -104,7 +104,7 @@ public final class MessageRequests {
                 RecordType.MESSAGE_DELETE,
                 body,
                 () -> ApplyResult.Status.found(stream.machine().remove(request.seq(), null, erase)),
-                result -> deleted(call, stream, request.seq(), result));
+                Calls.waiter(call, result -> deleted(call, stream, request.seq(), result)));
     }
 
     private static void deleted(ApiCall call, StreamLeader stream, long sequence, ApplyResult result) {

@@ -16,8 +16,8 @@ import io.penstock.storage.SubjectState;
 
 /**
  * One purge request. A small purge is one record. A large one is a record for each slice of the stream, in rising order,
- * and each is proposed after the one before is applied. If the leader changes in between, the purge stays partial and is
- * not answered.
+ * and each is proposed after the one before is applied. If the leader changes in between, the purge stays partial and
+ * fails.
  */
 final class Purge implements SlicedRequest.Work {
 
@@ -134,6 +134,7 @@ final class Purge implements SlicedRequest.Work {
             throw JsError.STREAM_SEALED.raise();
         }
         if (!stream.group().leading()) {
+            interrupted();
             return Next.DONE;
         }
         yielded = false;
@@ -158,8 +159,27 @@ final class Purge implements SlicedRequest.Work {
             public void unknown(Throwable cause) {
                 request.end();
             }
+
+            @Override
+            public void notProposed(Throwable cause) {
+                moving();
+            }
+
+            @Override
+            public void moving() {
+                request.end();
+                interrupted();
+            }
         });
         return Next.WAIT;
+    }
+
+    private void interrupted() {
+        if (purged == 0) {
+            call.skip();
+        } else if (stream.group().clustered()) {
+            Responder.error(call, TYPE, JsError.CLUSTER_NOT_AVAIL.of());
+        }
     }
 
     private void answer() {

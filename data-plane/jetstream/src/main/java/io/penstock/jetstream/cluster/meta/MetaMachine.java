@@ -1,6 +1,7 @@
 package io.penstock.jetstream.cluster.meta;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.NotProposedException;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.ReplicatedLog;
 import io.penstock.consensus.Snapshots;
@@ -159,7 +160,7 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
     public void propose(List<MetaRecord> records, Outcome outcome) {
         assert loop.inLoop();
         if (!leading()) {
-            outcome.failed(new IllegalStateException("this node does not lead the metadata"));
+            outcome.failed(new NotProposedException("this node does not lead the metadata"));
             return;
         }
         byte[] entry = MetaRecord.encode(records);

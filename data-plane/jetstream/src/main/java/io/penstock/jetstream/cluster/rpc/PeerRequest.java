@@ -7,6 +7,7 @@ import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * A request from one node to another. Field names are the wire format, which nodes of earlier releases read too;
@@ -91,6 +92,16 @@ public sealed interface PeerRequest<R> {
 
     /** Asks for the info of those streams that the receiver leads; the reply has one field for each. */
     record StreamInfos(String account, List<String> streams) implements PeerRequest<ObjectNode> {}
+
+    /**
+     * Asks which API requests the receiver heard and neither ran nor answered.
+     *
+     * @param requests their fingerprints
+     * @param witnesses the sender and all nodes that it asks
+     */
+    record Skipped(String account, List<Long> requests, List<String> witnesses) implements PeerRequest<SkippedReply> {}
+
+    record SkippedReply(Set<Long> requests) {}
 
     // --- usage ----------------------------------------------------------------------------------------------------
 

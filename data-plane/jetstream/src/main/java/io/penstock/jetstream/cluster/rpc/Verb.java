@@ -20,6 +20,7 @@ enum Verb {
     MOVED("moved", 1, PeerRequest.Moved.class, PeerRequest.Empty.class),
     ADOPT("adopt", 1, PeerRequest.Adopt.class, PeerRequest.AdoptReply.class),
     STREAM_INFOS("infos", 1, PeerRequest.StreamInfos.class, ObjectNode.class),
+    SKIPPED("skipped?", 4, PeerRequest.Skipped.class, PeerRequest.SkippedReply.class),
     STATUS_REPORT("status", 1, NodeStatus.class, PeerRequest.Empty.class),
     STATUS_UPDATE("status-update", 4, PeerRequest.StatusUpdate.class, PeerRequest.Empty.class),
     FULL_STATUS_WANTED("full-status", 4, PeerRequest.FullStatusWanted.class, PeerRequest.Empty.class),

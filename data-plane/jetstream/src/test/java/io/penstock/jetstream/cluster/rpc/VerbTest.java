@@ -85,6 +85,9 @@ class VerbTest {
         request(new PeerRequest.StreamInfos("A", List.of("S")), "{'ask':'infos','account':'A','streams':['S']}");
         request(status(0), "{'ask':'status'," + STATUS_FIELDS + "}");
         request(status(4, "A"), "{'ask':'status'," + STATUS_FIELDS + ",'loops':4,'memory_bound':['A']}");
+        PeerRequest.Skipped skipped = new PeerRequest.Skipped("A", List.of(Long.MIN_VALUE, 1L), List.of("n1"));
+        request(skipped, "{'ask':'skipped?','account':'A','requests':[-9223372036854775808,1],'witnesses':['n1']}");
+        reply(skipped, new PeerRequest.SkippedReply(Set.of(-1L)), "{'requests':[-1]}");
         request(new PeerRequest.Load(), "{'ask':'load?'}");
         request(
                 new PeerRequest.StatusUpdate(7, true, status(0)),

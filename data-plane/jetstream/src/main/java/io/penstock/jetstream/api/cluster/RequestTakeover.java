@@ -1,0 +1,187 @@
+package io.penstock.jetstream.api.cluster;
+
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.api.cluster.SkippedRequests.Entry;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.rpc.PeerRequest;
+import io.penstock.jetstream.cluster.rpc.PeerRpc;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.host.ApiSubjects;
+import io.penstock.jetstream.host.CallScope;
+import io.penstock.jetstream.host.GroupHosts;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/**
+ * Lets a new leader answer the requests that arrived between two leaders. Every node hears every request and briefly keeps
+ * those that it skips. The new leader runs one only after all other nodes confirm that they skipped it too, so no request
+ * runs twice. Owned by the control loop.
+ */
+public final class RequestTakeover {
+    /** The default timeout of most clients. */
+    private static final long MAX_AGE_NANOS = 5_000_000_000L;
+
+    private static final long MIN_PAUSE_NANOS = 5_000_000L;
+    private static final long MAX_PAUSE_NANOS = 500_000_000L;
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    /** The questions about one account. They are repeated, because a peer may skip a request later than this node. */
+    private static final class Poll {
+        long pause;
+
+        /** Null while a question is in flight. */
+        GroupLoop.Timer timer;
+    }
+
+    private final MetaMachine machine;
+    private final PeerRpc rpc;
+    private final GroupLoop loop;
+    private final String self;
+    private final SkippedRequests skipped = new SkippedRequests();
+    private final Map<String, Poll> polls = new HashMap<>();
+    private final Set<String> waking = ConcurrentHashMap.newKeySet();
+    private final Map<String, Long> offlineSince = new HashMap<>();
+
+    public RequestTakeover(GroupHosts hosts, MetaMachine machine, PeerRpc rpc, String self) {
+        this.machine = machine;
+        this.rpc = rpc;
+        this.loop = hosts.control().loop();
+        this.self = self;
+        rpc.onRequest(PeerRequest.Skipped.class, (peer, question, reply) -> reply.accept(confirm(question)));
+        hosts.accounts().watchStreams((account, stream) -> streamsChanged(account));
+    }
+
+    /** Keeps a request that had no effect and got no answer on this node. */
+    void skip(ApiCall call) {
+        if (call.reply() != null) {
+            skipped.add(call);
+            if (isOurs(call)) {
+                wake(call.account().name());
+            }
+        }
+    }
+
+    /** Drops the request with this one's fingerprint. */
+    void forget(ApiCall call) {
+        String account = call.account().name();
+        if (call.reply() != null && skipped.accounts().contains(account)) {
+            skipped.remove(skipped.get(account, SkippedRequests.fingerprint(call)));
+        }
+    }
+
+    /** This node may have become responsible for requests of the account. Any thread. */
+    public void streamsChanged(String account) {
+        if (skipped.accounts().contains(account) && waking.add(account)) {
+            loop.schedule(0, () -> {
+                waking.remove(account);
+                wake(account);
+            });
+        }
+    }
+
+    public void leadsMetadata() {
+        skipped.accounts().forEach(this::wake);
+    }
+
+    /** Expires requests and notes which nodes are offline. */
+    public void step() {
+        long now = loop.steady();
+        skipped.removeHeardBefore(now - MAX_AGE_NANOS);
+        List<String> offline =
+                machine.state().members().stream().filter(node -> !rpc.online(node)).toList();
+        offlineSince.keySet().retainAll(offline);
+        offline.forEach(node -> offlineSince.putIfAbsent(node, now));
+    }
+
+    /** The members that may have run a kept request: all but those that went offline before it arrived. */
+    private List<String> witnesses() {
+        long now = loop.steady();
+        return machine.state().members().stream()
+                .filter(node -> rpc.online(node) || now - offlineSince.getOrDefault(node, now) <= MAX_AGE_NANOS)
+                .toList();
+    }
+
+    private boolean isOurs(ApiCall call) {
+        // The checks against other regions do not outlast a change of leader.
+        if (call.scope() == CallScope.CHECKED || isExpired(call)) {
+            return false;
+        }
+        String stream = ApiSubjects.leaderOf(call.subject());
+        if (stream == null) {
+            return machine.leading();
+        }
+        return call.account().context().shared().directory().get(stream) != null
+                || (machine.leading() && machine.state().stream(call.account().name(), stream) == null);
+    }
+
+    private boolean isExpired(ApiCall call) {
+        return loop.steady() - call.heard() > MAX_AGE_NANOS;
+    }
+
+    private void wake(String account) {
+        Poll poll = polls.computeIfAbsent(account, _ -> new Poll());
+        boolean isNew = poll.pause == 0;
+        boolean backedOff = poll.timer != null && poll.pause > MIN_PAUSE_NANOS;
+        poll.pause = MIN_PAUSE_NANOS;
+        if (backedOff) {
+            poll.timer.cancel();
+        }
+        if (isNew || backedOff) {
+            poll.timer = loop.schedule(poll.pause, () -> ask(account, poll));
+        }
+    }
+
+    private void ask(String account, Poll poll) {
+        poll.timer = null;
+        poll.pause = Math.min(2 * poll.pause, MAX_PAUSE_NANOS);
+        List<Entry> ours = skipped.of(account).stream()
+                .filter(entry -> isOurs(entry.call))
+                .sorted(Comparator.comparingLong(entry -> entry.call.heard()))
+                .toList();
+        if (ours.isEmpty()) {
+            polls.remove(account);
+            return;
+        }
+        ours.forEach(entry -> entry.claimed = true);
+        List<String> witnesses = witnesses();
+        List<String> peers = witnesses.stream().filter(node -> !node.equals(self)).toList();
+        List<Long> fingerprints = ours.stream().map(entry -> entry.fingerprint).toList();
+        rpc.askAll(peers, new PeerRequest.Skipped(account, fingerprints, witnesses), TIMEOUT, replies -> {
+            for (Entry entry : ours) {
+                entry.claimed = false;
+                boolean confirmed = replies.size() == peers.size()
+                        && replies.values().stream().allMatch(reply -> reply.requests().contains(entry.fingerprint));
+                if (confirmed && skipped.remove(entry)) {
+                    run(entry.call.heardAt(loop.steady()));
+                }
+            }
+            poll.timer = loop.schedule(poll.pause, () -> ask(account, poll));
+        });
+    }
+
+    private static void run(ApiCall call) {
+        if (call.isPart()) {
+            // The account's queue may be paused by the request that waits for this part.
+            call.account().host().execute(() -> call.account().requests().answer(call));
+        } else {
+            call.account().requests().submit(call);
+        }
+    }
+
+    private PeerRequest.SkippedReply confirm(PeerRequest.Skipped question) {
+        if (!question.witnesses().containsAll(witnesses())) {
+            return new PeerRequest.SkippedReply(Set.of());
+        }
+        return new PeerRequest.SkippedReply(question.requests().stream()
+                .map(fingerprint -> skipped.get(question.account(), fingerprint))
+                .filter(entry -> entry != null && !entry.claimed && !isExpired(entry.call))
+                .map(entry -> entry.fingerprint)
+                .collect(Collectors.toSet()));
+    }
+}

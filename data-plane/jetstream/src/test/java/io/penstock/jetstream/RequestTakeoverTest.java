@@ -1,0 +1,144 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.TestingMembers.SECOND;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.jetstream.TestingNode.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A request that arrives between two leaders is answered once, and none runs twice. */
+class RequestTakeoverTest {
+    private static final String STEP_DOWN = "$JS.API.STREAM.LEADER.STEPDOWN.S";
+    private static final String ATOMIC = "\"allow_atomic\":true";
+
+    private final TestingMembers cluster = new TestingMembers(1, 3, 3, "").withSoloStreams();
+    private final Map<String, List<Message>> answers = new TreeMap<>();
+
+    @BeforeEach
+    void createStream() {
+        cluster.awaitGroups(3);
+        cluster.create("S", 3, ATOMIC);
+        cluster.createConsumer("S", "c", "");
+        cluster.store("S.1");
+        cluster.client.subscribe("reply.*", message -> answers.get(message.subject()).add(Message.of(message)));
+        cluster.nodes.run(2 * SECOND);
+    }
+
+    private List<Message> send(String subject, String body, String... headers) {
+        String inbox = "reply." + answers.size();
+        answers.put(inbox, new ArrayList<>());
+        cluster.client.publish(subject, inbox, TestingNode.headers(headers), body.getBytes(UTF_8));
+        return answers.get(inbox);
+    }
+
+    private void assertEachAnsweredOnce(Runnable requests) {
+        for (int i = 0; i < 300; i++) {
+            requests.run();
+            cluster.nodes.run(SECOND / 1000);
+        }
+        cluster.nodes.run(5 * SECOND);
+        answers.forEach((inbox, got) -> {
+            assertThat(got).as(inbox).hasSize(1);
+            assertThat(got.getFirst().payload()).isNotEmpty().doesNotContain("err_code");
+        });
+    }
+
+    private String leader() {
+        return cluster.info("S").at("/cluster/leader").asText();
+    }
+
+    private int messages() {
+        return cluster.info("S").at("/state/messages").asInt();
+    }
+
+    private void read() {
+        send("$JS.API.STREAM.MSG.GET.S", "{\"seq\":1}");
+    }
+
+    @Test
+    void answersReadsDuringATransfer() {
+        send(STEP_DOWN, "");
+
+        assertEachAnsweredOnce(this::read);
+    }
+
+    @Test
+    void answersReadsDuringATransferWhileANodeIsDown() {
+        cluster.crash(leader(), false);
+        cluster.nodes.run(8 * SECOND);
+        send(STEP_DOWN, "");
+
+        assertEachAnsweredOnce(this::read);
+    }
+
+    @Test
+    void answersListsWhileTheMetadataLeaderHandsOver() {
+        var _ = cluster.metaLeader().cluster.handOver();
+
+        assertEachAnsweredOnce(() -> send("$JS.API.STREAM.NAMES", ""));
+    }
+
+    @Test
+    void answersChangesAndAtomicBatchesDuringAMove() {
+        send("$JS.API.STREAM.UPDATE.S", "{\"name\":\"S\",\"subjects\":[\"S.>\"],\"num_replicas\":1," + ATOMIC + "}");
+
+        assertEachAnsweredOnce(() -> {
+            send("$JS.API.CONSUMER.PAUSE.S.c", "");
+            send("S.1", "x", "Nats-Batch-Id", "b" + answers.size(), "Nats-Batch-Sequence", "1", "Nats-Batch-Commit", "1");
+        });
+
+        assertThat(messages()).isEqualTo(301);
+    }
+
+    @Test
+    void doesNotRepeatAPurgeAfterATransferOrACrash() {
+        List<Message> purged = send("$JS.API.STREAM.PURGE.S", "");
+        cluster.nodes.run(SECOND / 10);
+        cluster.store("S.1");
+        String first = leader();
+
+        send(STEP_DOWN, "");
+        cluster.nodes.run(SECOND);
+        cluster.crash(first, false);
+        cluster.nodes.run(10 * SECOND);
+
+        assertThat(purged).hasSize(1);
+        assertThat(messages()).isEqualTo(1);
+    }
+
+    @Test
+    void doesNotRepeatAPurgeWhoseInboxWasUsedUnderAnotherLeader() {
+        String first = leader();
+        List<Message> purged = send("$JS.API.STREAM.PURGE.S", "");
+        send(STEP_DOWN, "");
+        cluster.nodes.run(SECOND);
+        cluster.client.publish("$JS.API.STREAM.PURGE.S", "reply.0", TestingNode.headers(), new byte[0]);
+
+        send(STEP_DOWN, "{\"placement\":{\"preferred\":\"" + first + "\"}}");
+        cluster.nodes.run(5 * SECOND);
+
+        assertThat(leader()).isEqualTo(first);
+        assertThat(purged).hasSize(2);
+    }
+
+    @Test
+    void keepsOnlyTheNewestMebibyteOfAnAccountsRequests() {
+        send(STEP_DOWN, "");
+        while (cluster.led().size() == 3 && answers.get("reply.0").isEmpty()) {
+            cluster.nodes.run(SECOND / 100_000);
+        }
+        String half = " ".repeat(512 << 10);
+        List<Message> older = send("$JS.API.STREAM.INFO.S", half);
+        List<Message> newer = send("$JS.API.STREAM.INFO.S", half);
+        cluster.nodes.run(5 * SECOND);
+
+        assertThat(older).isEmpty();
+        assertThat(newer).hasSize(1);
+    }
+}

@@ -1,0 +1,64 @@
+package io.penstock.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("wire")
+class LeaderTransferWireTest {
+    private static final int TRANSFERS = 3;
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void everyRequestIsAnsweredWhileLeadershipIsTransferred() throws Exception {
+        try (TestingNodes nodes = new TestingNodes(directory, 3, null, null);
+                ExecutorService threads = Executors.newCachedThreadPool()) {
+            nodes.startAll();
+            try (TestingClient client = TestingClient.connect(nodes.node(0), "a")) {
+                client.stream("S", "'subjects':['s'],'num_replicas':3");
+                nodes.awaitWhole(0, "S", 3);
+                client.publish("s", 1, 1);
+                client.consumer("S", "c", "'max_deliver':1");
+
+                Future<?> transfers = threads.submit(() -> stepDown(client));
+                List<Future<Void>> askers = new ArrayList<>();
+                for (int i = 0; i < 3; i++) {
+                    TestingNode node = nodes.node(i);
+                    askers.add(threads.submit(() -> askUntilDone(node, transfers)));
+                }
+
+                transfers.get();
+                for (Future<Void> asker : askers) {
+                    asker.get();
+                }
+            }
+        }
+    }
+
+    /** A step-down is refused while no follower is current. */
+    private static void stepDown(TestingClient client) {
+        for (int i = 0; i < TRANSFERS; i++) {
+            client.await("STREAM.LEADER.STEPDOWN.S", "/success", true);
+        }
+    }
+
+    private static Void askUntilDone(TestingNode node, Future<?> transfers) throws Exception {
+        try (TestingClient client = TestingClient.connect(node, "a")) {
+            while (!transfers.isDone()) {
+                assertThat(client.ask("STREAM.MSG.GET.S", "{'seq':1}").has("type")).as("read answered").isTrue();
+                assertThat(client.ask("CONSUMER.PAUSE.S.c", "").has("type")).as("change answered").isTrue();
+            }
+        }
+        return null;
+    }
+}
