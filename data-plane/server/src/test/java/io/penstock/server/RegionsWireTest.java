@@ -100,7 +100,13 @@ class RegionsWireTest {
                                 Nats.credentials(identities.credentials(user).toString()))));
     }
 
-    private void awaitRegions() {
+    private void awaitRegions() throws Exception {
+        // Each node dials for itself, and the west knows a stream's subjects only once its leader has connected.
+        for (TestingNode node : easts) {
+            try (TestingClient client = connect(node, "a")) {
+                TestingSites.settle(inWest.nats(), client.nats());
+            }
+        }
         for (TestingClient client : List.of(inEast, inWest)) {
             await("both regions", () -> {
                 JsonNode info = client.attempt("INFO");
@@ -157,7 +163,9 @@ class RegionsWireTest {
     private void bucketsAndBackupsWorkFromTheOtherRegion() throws Exception {
         west("kv add K --cluster=east --replicas=3");
         west("kv put K key value");
-        assertThat(west("kv get K key --raw")).isEqualTo("value");
+        // Any replica answers a direct get, and the put may have been committed without it.
+        TestingClient.eventually()
+                .untilAsserted(() -> assertThat(west("kv get K key --raw")).isEqualTo("value"));
 
         byte[] content = new byte[1 << 20];
         new Random(1).nextBytes(content);
