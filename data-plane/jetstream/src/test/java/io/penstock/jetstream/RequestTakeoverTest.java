@@ -88,12 +88,16 @@ class RequestTakeoverTest {
     void answersChangesAndAtomicBatchesDuringAMove() {
         send("$JS.API.STREAM.UPDATE.S", "{\"name\":\"S\",\"subjects\":[\"S.>\"],\"num_replicas\":1," + ATOMIC + "}");
 
+        List<Message> commits = new ArrayList<>();
+        cluster.client.subscribe("commit.*", message -> commits.add(Message.of(message)));
+        byte[] commit = TestingNode.headers("Nats-Batch-Id", "b", "Nats-Batch-Sequence", "2", "Nats-Batch-Commit", "1");
+
         assertEachAnsweredOnce(() -> {
             send("$JS.API.CONSUMER.PAUSE.S.c", "");
-            send("S.1", "x", "Nats-Batch-Id", "b" + answers.size(), "Nats-Batch-Sequence", "1", "Nats-Batch-Commit", "1");
+            cluster.client.publish("S.1", "commit." + answers.size(), commit, new byte[0]);
         });
 
-        assertThat(messages()).isEqualTo(301);
+        assertThat(commits).hasSize(300).allMatch(answer -> answer.payload().contains("10176"));
     }
 
     @Test
@@ -116,14 +120,16 @@ class RequestTakeoverTest {
     void doesNotRepeatAPurgeWhoseInboxWasUsedUnderAnotherLeader() {
         String first = leader();
         List<Message> purged = send("$JS.API.STREAM.PURGE.S", "");
+        cluster.nodes.run(SECOND / 2);
         send(STEP_DOWN, "");
         cluster.nodes.run(SECOND);
         cluster.client.publish("$JS.API.STREAM.PURGE.S", "reply.0", TestingNode.headers(), new byte[0]);
+        cluster.nodes.run(SECOND / 2);
 
         send(STEP_DOWN, "{\"placement\":{\"preferred\":\"" + first + "\"}}");
         cluster.nodes.run(5 * SECOND);
 
-        assertThat(leader()).isEqualTo(first);
+        assertThat(leader()).as("%s", answers).isEqualTo(first);
         assertThat(purged).hasSize(2);
     }
 

@@ -263,6 +263,7 @@ public final class HostedGroup {
 
         @Override
         public void stoppedLeading() {
+            leaders.stopListening();
             StorageException cause = new StorageException("this node leads group " + name() + " no more");
             tasks().forEach(LeaderTask::pause);
             applier.abandon(cause);

@@ -171,8 +171,11 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
         }
     }
 
+    /** A batch's first message is never forwarded: after a change of leader, the other group could store the batch twice. */
     private boolean canForward(PublishCommand message) {
-        return message.batch() == null || message.early() || group.assignments().deduplicatesForwardedBatches();
+        return message.batch() == null
+                || (message.batch().sequence() > 1
+                        && (message.early() || group.assignments().deduplicatesForwardedBatches()));
     }
 
     /** The stream is gone from this group. */

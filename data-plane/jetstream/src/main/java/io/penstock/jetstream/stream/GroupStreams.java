@@ -98,6 +98,13 @@ public final class GroupStreams {
         led.values().forEach(StreamLeader::resync);
     }
 
+    /** The first step of a deposed leader: a publish that overlaps with its successor cannot be refused. */
+    public void stopListening() {
+        for (StreamLeader stream : led.values()) {
+            stream.stopListening();
+        }
+    }
+
     /** This node leads no more. */
     public void follow(Throwable cause) {
         admission.abandon(cause);

@@ -53,6 +53,8 @@ final class Ownership {
 
     Ownership(Phase phase) {
         this.life = new Lifecycle<>(phase == Phase.FENCED ? State.FENCED : State.OWNED);
+        // A new leader does not know how far the move got under its predecessor.
+        this.heardElsewhere = phase == Phase.FENCED;
     }
 
     State state() {

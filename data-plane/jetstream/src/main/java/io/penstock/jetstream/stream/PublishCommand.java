@@ -107,7 +107,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
     @Override
     public void missed() {
         drop();
-        // The other group may have received a later message of a batch itself.
+        // The other group may have received the batch itself, unless it came early.
         if (batch == null || early) {
             stream.notTaken(reply);
         }

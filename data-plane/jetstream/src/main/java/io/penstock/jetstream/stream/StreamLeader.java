@@ -195,6 +195,10 @@ public final class StreamLeader implements StreamEvents {
         stopServing("Consumer Deleted");
     }
 
+    void stopListening() {
+        subscriptions.none();
+    }
+
     /** Another node leads now. */
     public void follow() {
         release("Leadership Change");
