@@ -1,5 +1,7 @@
 package io.penstock.consensus;
 
+import java.util.concurrent.Executor;
+import java.util.ArrayDeque;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,6 +43,9 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
     /** Owned by the loop thread. */
     private long busyNanos;
 
+    /** Owned by the loop thread. */
+    private final ArrayDeque<Runnable> afterSlice = new ArrayDeque<>();
+
     private volatile boolean closing;
 
     /**
@@ -61,7 +66,7 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
     public ThreadedGroupLoop(String name, Clock clock, LongConsumer turns) {
         this.turns = turns;
         this.clock = clock;
-        this.thread = new Thread(this::run, name);
+        this.thread = new LoopThread(name);
         thread.setDaemon(true);
         thread.start();
     }
@@ -153,6 +158,9 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
         while (true) {
             boolean worked = runTasks();
             long wait = runTimers();
+            for (Runnable task; (task = afterSlice.poll()) != null; worked = true) {
+                runTurn(task, System.nanoTime());
+            }
             if (worked) {
                 continue;
             }
@@ -222,6 +230,19 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
         busyNanos += ended - begun;
         turns.accept(ended - begun);
         return ended;
+    }
+
+    /** Code that does not know the loop it runs on defers work to the end of the slice through its current thread. */
+    private final class LoopThread extends Thread implements Executor {
+        LoopThread(String name) {
+            super(ThreadedGroupLoop.this::run, name);
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            assert inLoop();
+            afterSlice.add(task);
+        }
     }
 
     private final class LoopTimer extends TimerHeap.Entry implements Timer {

@@ -1,5 +1,6 @@
 package io.penstock.broker.transport;
 
+import java.util.concurrent.Executor;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.penstock.broker.memory.NodeMemory;
@@ -8,7 +9,8 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /**
  * The lane of a thread that is no event loop. Everything happens under its lock, which nobody else holds unless the
- * thread forgets to flush: then a loop does it a millisecond later.
+ * thread forgets to flush: then a loop does it a millisecond later. A thread that is an {@link Executor} is given the
+ * flush as a task instead, which saves waking a loop twice.
  */
 final class ThreadLane extends Lane {
     private static final long FLUSH_AFTER_MICROS = 1000;
@@ -21,6 +23,11 @@ final class ThreadLane extends Lane {
 
     /** Whether the timer found the lane in use, so that its user has to flush. */
     private volatile boolean overdue;
+
+    /** The thread that has {@link #flushTask} queued, or null. Under the lock. */
+    private Executor flusher;
+
+    private final Runnable flushTask = this::flushOnOwnThread;
 
     ThreadLane(int index, long seed, ByteBufAllocator allocator, NodeMemory memory, EventLoop timer) {
         super(index, seed, allocator, memory);
@@ -43,9 +50,24 @@ final class ThreadLane extends Lane {
 
     @Override
     void onTouched() {
-        if (!flushScheduled) {
+        if (Thread.currentThread() instanceof Executor own) {
+            if (flusher != own) {
+                flusher = own;
+                own.execute(flushTask);
+            }
+        } else if (!flushScheduled) {
             flushScheduled = true;
             scheduleFlush();
+        }
+    }
+
+    private void flushOnOwnThread() {
+        lock.lock();
+        try {
+            flusher = null;
+            flush();
+        } finally {
+            lock.unlock();
         }
     }
 
