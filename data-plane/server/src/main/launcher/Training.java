@@ -22,8 +22,11 @@ public final class Training {
 
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** Profiles of so short a session keep the compilers busy at the start, and mislead them about a node under load. */
-    private static final String WITHOUT_PROFILES = " -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining";
+    /** Enough rounds for the code of every shape to be compiled, which marks it in the cache. */
+    private static final int ROUNDS = 6;
+
+    /** Records which methods are hot, but no profiles: those would start the optimising compiler at once on every node. */
+    private static final String WITHOUT_PROFILES = " -XX:TieredStopAtLevel=2 -XX:Tier0ProfilingStartPercentage=100000";
 
     private interface Step {
         void run() throws IOException;
@@ -53,10 +56,10 @@ public final class Training {
     private static void train(String[] arguments) throws IOException, InterruptedException {
         Training training = new Training(Path.of(arguments[1]), Path.of(arguments[3]));
         Path written = training.work.resolve("new.aot");
-        String recording = "-XX:AOTCacheOutput=" + written;
+        String recording = "-XX:AOTCacheOutput=" + written + WITHOUT_PROFILES;
         switch (arguments[0]) {
             case "alone" -> training.alone(recording);
-            case "cluster" -> training.cluster(recording + WITHOUT_PROFILES);
+            case "cluster" -> training.cluster(recording);
             default -> throw new IllegalArgumentException("alone or cluster, not " + arguments[0]);
         }
         if (!Files.exists(written)) {
@@ -71,8 +74,8 @@ public final class Training {
     private void alone(String recording) throws IOException, InterruptedException {
         int port = freePort();
         Process trainee = start("alone", port, "", recording);
-        untilItWorks(trainee, () -> TrainingClient.core(port));
-        untilItWorks(trainee, () -> TrainingClient.jetStream(port, 1));
+        untilItWorks(trainee, () -> TrainingLoad.createStreams(port, 1));
+        load(trainee, port, port);
         trainee.destroy();
         awaitEnd(trainee);
     }
@@ -80,6 +83,7 @@ public final class Training {
     /** One of two nodes, which both follows and leads a stream. */
     private void cluster(String recording) throws IOException, InterruptedException {
         int port = freePort();
+        int otherPort = freePort();
         int monitor = freePort();
         int route = freePort();
         int otherRoute = freePort();
@@ -91,21 +95,30 @@ public final class Training {
                     routes: ["nats-route://127.0.0.1:%d", "nats-route://127.0.0.1:%d"]
                 }
                 """;
-        Process other = start("other", -1, cluster.formatted(otherRoute, route, otherRoute), "-XX:TieredStopAtLevel=1");
+        Process other = start("other", otherPort, cluster.formatted(otherRoute, route, otherRoute), "-XX:TieredStopAtLevel=1");
         String watched = cluster.formatted(route, route, otherRoute) + "http: \"127.0.0.1:" + monitor + "\"\n";
         Process trainee = start("member", port, watched, recording);
         untilItWorks(trainee, () -> get(monitor, "/healthz"));
         untilItWorks(trainee, () -> get(monitor, "/varz"));
-        untilItWorks(trainee, () -> TrainingClient.core(port));
-        untilItWorks(trainee, () -> TrainingClient.jetStream(port, 2));
-        untilItWorks(trainee, () -> TrainingClient.stepDown(port));
-        untilItWorks(trainee, () -> TrainingClient.jetStream(port, 2));
+        untilItWorks(trainee, () -> TrainingLoad.createStreams(port, 2));
+        load(trainee, port, otherPort);
+        untilItWorks(trainee, () -> TrainingLoad.transferLeader(port));
+        untilItWorks(trainee, () -> TrainingLoad.round(0, port, port));
         trainee.destroy();
         // The other node would go on calling elections, and take processor time from the writing of the cache.
         if (!trainee.waitFor(Duration.ofSeconds(10))) {
             other.destroyForcibly();
         }
         awaitEnd(trainee);
+    }
+
+    private static void load(Process trainee, int port, int otherPort) throws IOException, InterruptedException {
+        for (int i = 0; i < ROUNDS; i++) {
+            int round = i;
+            int publisher = round % 3 == 1 ? otherPort : port;
+            int subscriber = round % 3 == 2 ? otherPort : port;
+            untilItWorks(trainee, () -> TrainingLoad.round(round, publisher, subscriber));
+        }
     }
 
     private Process start(String name, int port, String more, String jvmOptions) throws IOException {

@@ -1,3 +1,5 @@
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -5,136 +7,111 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** Short sessions for the training runs: what the first clients of a server do. */
-final class TrainingClient {
-    private static final int ROUNDS = 2_000;
-    private static final int PATIENCE_MILLIS = 5_000;
+/** A blocking NATS connection for the training runs. Output is buffered until the next read. */
+final class TrainingClient implements AutoCloseable {
+    private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int BUFFER_BYTES = 32 << 10;
 
-    /** One connection; {@code expect} reads until a text has come. */
-    private static final class Client implements AutoCloseable {
-        private final Socket socket;
-        private final InputStream in;
-        private final OutputStream out;
-        private final StringBuilder received = new StringBuilder();
+    /** The content is the headers and the payload. The reply subject is empty if there is none. */
+    record Message(String reply, String content) {}
 
-        Client(int port) throws IOException {
-            socket = new Socket(InetAddress.getLoopbackAddress(), port);
-            socket.setSoTimeout(PATIENCE_MILLIS);
-            socket.setTcpNoDelay(true);
-            in = socket.getInputStream();
-            out = socket.getOutputStream();
+    private final Socket socket;
+    private final InputStream in;
+    private final OutputStream out;
+    private final String inbox;
+    private int requests;
+
+    /** @param login further fields of CONNECT, each with a leading comma */
+    TrainingClient(int port, String login) throws IOException {
+        socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
+        socket.setTcpNoDelay(true);
+        in = new BufferedInputStream(socket.getInputStream(), BUFFER_BYTES);
+        out = new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES);
+        inbox = "_INBOX.training" + System.nanoTime() + ".";
+        readLine();
+        send("CONNECT {\"verbose\":false,\"pedantic\":false,\"tls_required\":false,\"name\":\"training\","
+                + "\"lang\":\"java\",\"version\":\"1\",\"protocol\":1,\"echo\":true,\"headers\":true,"
+                + "\"no_responders\":true" + login + "}");
+        send("SUB " + inbox + "* 0");
+        ping();
+    }
+
+    String newInbox() {
+        return inbox + requests++;
+    }
+
+    void send(String line) throws IOException {
+        out.write(line.getBytes(StandardCharsets.ISO_8859_1));
+        out.write('\r');
+        out.write('\n');
+    }
+
+    /** The reply subject and the header may be empty. */
+    void publish(String subject, String reply, String header, String payload) throws IOException {
+        String target = reply.isEmpty() ? subject : subject + " " + reply;
+        if (header.isEmpty()) {
+            send("PUB " + target + " " + payload.length());
+            send(payload);
+        } else {
+            String block = "NATS/1.0\r\n" + header + "\r\n\r\n";
+            send("HPUB " + target + " " + block.length() + " " + (block.length() + payload.length()));
+            send(block + payload);
         }
+    }
 
-        void send(String text) throws IOException {
-            out.write(text.getBytes(StandardCharsets.ISO_8859_1));
+    String request(String subject, String payload) throws IOException {
+        publish(subject, newInbox(), "", payload);
+        return answer();
+    }
+
+    /** Reads the next message, and fails if it is an error. */
+    String answer() throws IOException {
+        String answer = next().content();
+        if (answer.startsWith("NATS/1.0 503") || answer.contains("\"error\"")) {
+            throw new IOException("the server answered " + answer);
         }
+        return answer;
+    }
 
-        /** Answers what came before the text. */
-        String expect(String text) throws IOException {
-            byte[] buffer = new byte[65_536];
-            int at;
-            while ((at = received.indexOf(text)) < 0) {
-                int count = in.read(buffer);
-                if (count < 0) {
-                    throw new IOException("closed while waiting for " + text + ", got " + received);
-                }
-                received.append(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
+    Message next() throws IOException {
+        while (true) {
+            String[] words = readLine().split(" +");
+            if (words[0].endsWith("MSG")) {
+                byte[] content = in.readNBytes(Integer.parseInt(words[words.length - 1]) + 2);
+                boolean hasReply = words.length == (words[0].equals("MSG") ? 5 : 6);
+                return new Message(hasReply ? words[3] : "", new String(content, StandardCharsets.ISO_8859_1));
             }
-            String before = received.substring(0, at);
-            received.delete(0, at + text.length());
-            return before;
-        }
-
-        void connect(String more) throws IOException {
-            expect("INFO ");
-            send("CONNECT {\"verbose\":false,\"pedantic\":false,\"lang\":\"java\",\"version\":\"1\",\"protocol\":1,"
-                    + "\"headers\":true,\"no_responders\":true" + more + "}\r\nPING\r\n");
-            expect("PONG");
-        }
-
-        @Override
-        public void close() throws IOException {
-            socket.close();
         }
     }
 
-    /** Publishes to itself and to others, enough for the routing code to be profiled. */
-    static void core(int port) throws IOException {
-        try (Client subscriber = new Client(port);
-                Client publisher = new Client(port)) {
-            subscriber.connect(",\"user\":\"a\",\"pass\":\"a\"");
-            subscriber.send("SUB foo.* 1\r\nSUB foo.> q 2\r\nSUB bar 3\r\nPING\r\n");
-            subscriber.expect("PONG");
-            publisher.connect("");
-            Thread reader = Thread.ofPlatform().start(() -> {
-                try {
-                    subscriber.expect("\r\nlast\r\n");
-                } catch (IOException e) {
-                    throw new IllegalStateException(e);
-                }
-            });
-            StringBuilder batch = new StringBuilder();
-            for (int i = 0; i < ROUNDS; i++) {
-                batch.append("PUB foo.").append(i % 16).append(" 16\r\n0123456789abcdef\r\n");
-                if (i % 100 == 0) {
-                    batch.append("HPUB bar 21 26\r\nNATS/1.0\r\nA: long\r\n\r\nhello\r\n");
-                    publisher.send(batch.toString());
-                    batch.setLength(0);
-                }
+    /** Waits until the server has read everything, and drops the messages that arrive meanwhile. */
+    void ping() throws IOException {
+        send("PING");
+        String line;
+        do {
+            line = readLine();
+        } while (!line.equals("PONG"));
+    }
+
+    private String readLine() throws IOException {
+        out.flush();
+        StringBuilder line = new StringBuilder();
+        for (int next = in.read(); next != '\n'; next = in.read()) {
+            if (next < 0) {
+                throw new IOException("the server closed the connection");
             }
-            publisher.send(batch + "PUB nobody reply 0\r\n\r\nPUB bar 4\r\nlast\r\nPING\r\n");
-            publisher.expect("PONG");
-            reader.join(PATIENCE_MILLIS);
-            subscriber.send("UNSUB 1\r\nUNSUB 2 5\r\nPING\r\n");
-            subscriber.expect("PONG");
-        } catch (InterruptedException e) {
-            throw new IOException(e);
+            line.append((char) next);
         }
+        String text = line.toString().strip();
+        if (text.equals("PING")) {
+            send("PONG");
+        }
+        return text;
     }
 
-    /** Uses a stream, which may be there already. */
-    static void jetStream(int port, int replicas) throws IOException {
-        try (Client client = new Client(port)) {
-            client.connect("");
-            client.send("SUB _INBOX.t.> 1\r\nPING\r\n");
-            client.expect("PONG");
-            request(client, "$JS.API.INFO", "");
-            request(client, "$JS.API.STREAM.CREATE.T",
-                    "{\"name\":\"T\",\"subjects\":[\"t.>\"],\"storage\":\"file\",\"retention\":\"limits\","
-                            + "\"num_replicas\":" + replicas + ","
-                            + "\"max_msgs\":-1,\"max_bytes\":-1,\"max_age\":0,\"discard\":\"old\",\"allow_direct\":true}");
-            for (int i = 0; i < 200; i++) {
-                request(client, "t." + i % 4, "hello");
-            }
-            request(client, "$JS.API.CONSUMER.CREATE.T.C",
-                    "{\"stream_name\":\"T\",\"action\":\"create\",\"config\":{\"durable_name\":\"C\",\"name\":\"C\","
-                            + "\"ack_policy\":\"explicit\",\"deliver_policy\":\"all\",\"replay_policy\":\"instant\"}}");
-            String pull = "{\"batch\":10,\"no_wait\":true}";
-            client.send("PUB $JS.API.CONSUMER.MSG.NEXT.T.C _INBOX.t.pull " + pull.length() + "\r\n" + pull + "\r\n");
-            client.expect("hello");
-            request(client, "$JS.API.STREAM.INFO.T", "");
-            request(client, "$JS.API.DIRECT.GET.T", "{\"seq\":1}");
-        }
+    @Override
+    public void close() throws IOException {
+        socket.close();
     }
-
-    private static void request(Client client, String subject, String body) throws IOException {
-        client.send("PUB " + subject + " _INBOX.t.r " + body.length() + "\r\n" + body + "\r\n");
-        client.expect("MSG _INBOX.t.r");
-        client.send("PING\r\n");
-        String answer = client.expect("PONG");
-        if (answer.contains("NATS/1.0 503") || answer.contains("\"error\"")) {
-            throw new IOException(subject + " is answered" + answer);
-        }
-    }
-
-    /** Lets another node lead the stream. */
-    static void stepDown(int port) throws IOException {
-        try (Client client = new Client(port)) {
-            client.connect("");
-            client.send("SUB _INBOX.t.> 1\r\n");
-            request(client, "$JS.API.STREAM.LEADER.STEPDOWN.T", "");
-        }
-    }
-
-    private TrainingClient() {}
 }

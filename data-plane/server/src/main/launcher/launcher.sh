@@ -23,8 +23,8 @@ suits() {
     while IFS== read -r key value; do
         if [ "$key" = JAVA_VERSION ]; then
             value=${value#\"}
-            value=${value%%[!0-9]*}
-            [ "${value:-0}" -ge 25 ]
+            java_version=${value%%[!0-9]*}
+            [ "${java_version:-0}" -ge 25 ]
             return
         fi
     done <"$1/release"
@@ -76,13 +76,16 @@ has_cluster() {
 }
 cache=$home/lib/@NAME@.alone.aot
 collector="-XX:+UseSerialGC -Dpenstock.assumedAlone=true"
-tuning=
+# With less inlining the code is compiled sooner, and runs as fast.
+tuning="-XX:MaxInlineLevel=5 -XX:InlineSmallCode=700 -XX:FreqInlineSize=100"
+# A method that was hot in training runs as C1 code for about 200 times this many calls before it is profiled for C2.
+tiers=-XX:Tier2ProfileDelayFactor=25
 if clustered "$@"; then
     cache=$home/lib/@NAME@.cluster.aot
     # A pause longer than the election time-out costs a node all that it leads.
-    collector=-XX:+UseG1GC
-    # Replication is much code that is all hot: in smaller pieces it is compiled sooner, and runs as fast.
-    tuning="-XX:MaxInlineLevel=5 -XX:InlineSmallCode=700 -XX:FreqInlineSize=100"
+    collector="-XX:+UseG1GC -XX:MaxGCPauseMillis=15 -XX:MaxTenuringThreshold=1"
+    # Replication has much more hot code: C1 takes it after four calls, and C2 only what stays hot.
+    tiers="-XX:Tier0InvokeNotifyFreqLog=2 -XX:Tier2ProfileDelayFactor=2000"
     # Only where the kernel gives them on request: elsewhere the JVM would complain, or has them anyway.
     pages=/sys/kernel/mm/transparent_hugepage/enabled
     if [ -r $pages ] && read -r given <$pages; then
@@ -102,6 +105,10 @@ set -- -cp "$home/lib/@NAME@.jar" -Djava.library.path="$home/lib/native" io.pens
 # The cache belongs to exactly this jar and JDK; without a fitting one the server only starts more slowly.
 if [ -r "$cache" ]; then
     set -- -XX:AOTCache="$cache" -Xlog:aot=off -Xlog:cds=off "$@"
+    # Later JDKs lack the delay factors.
+    if [ "$java_version" = 25 ]; then
+        tuning="$tuning -XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfileDelayFactor=1 -XX:Tier0ProfilingStartPercentage=100000 $tiers"
+    fi
 fi
 # Under nohup, or as a background job of a script, HUP and INT (bits 1 and 2) come ignored, and a JVM leaves them so.
 heed=
