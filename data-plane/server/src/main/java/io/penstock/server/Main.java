@@ -67,6 +67,9 @@ public final class Main {
         for (ConfigProblem warning : configuration.warnings()) {
             ERR.println(warning);
         }
+        if (configuration.options().jetStream() != null) {
+            Preload.start();
+        }
         return configuration;
     }
 

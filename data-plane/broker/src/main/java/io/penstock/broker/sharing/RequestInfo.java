@@ -1,5 +1,6 @@
 package io.penstock.broker.sharing;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -17,7 +18,10 @@ import java.util.function.Supplier;
 final class RequestInfo {
     static final String NAME = "Nats-Request-Info";
 
-    private static final ObjectMapper JSON = new ObjectMapper();
+    /** The mapper is created at first use, because it lengthens the start. */
+    private static final class Reader {
+        private static final ObjectMapper MAPPER = new ObjectMapper();
+    }
 
     private final Supplier<ServerIdentity> server;
 
@@ -47,19 +51,19 @@ final class RequestInfo {
 
     private static ObjectNode passedOn(String before, String importer) {
         try {
-            if (JSON.readTree(before) instanceof ObjectNode info) {
+            if (Reader.MAPPER.readTree(before) instanceof ObjectNode info) {
                 return info.put("svc", importer);
             }
-            return JSON.createObjectNode().put("svc", importer);
+            return JsonNodeFactory.instance.objectNode().put("svc", importer);
         } catch (JsonProcessingException e) {
-            return JSON.createObjectNode().put("svc", importer);
+            return JsonNodeFactory.instance.objectNode().put("svc", importer);
         }
     }
 
     /** A publisher as services and measurements see it: its account alone, or everything about it. */
     ObjectNode describe(RoutedMessage message, boolean share, boolean toSystem) {
         MessageOrigin origin = message.origin();
-        ObjectNode info = JSON.createObjectNode();
+        ObjectNode info = JsonNodeFactory.instance.objectNode();
         if (share) {
             info.put("start", Instant.ofEpochSecond(0, origin.startNanos()).toString());
             putPresent(info, "host", origin.host());

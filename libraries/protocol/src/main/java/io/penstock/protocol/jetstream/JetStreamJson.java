@@ -102,6 +102,11 @@ public final class JetStreamJson {
         }
     }
 
+    /** Builds the type's serializer now, and not when it is first written. */
+    public static void prepareWriter(Class<?> type) {
+        var _ = MAPPER.writerFor(type);
+    }
+
     /** The object as a tree, to be put together with other fields. */
     public static ObjectNode tree(Object value) {
         return MAPPER.valueToTree(value);
