@@ -52,7 +52,11 @@ final class LatencyCommand implements Callable<Integer> {
     @Mixin
     private Servers servers;
 
-    @Option(names = {"--side", "--sides"}, split = ",", defaultValue = "ours,reference,kafka", description = "The brokers to measure.")
+    @Option(
+            names = {"--side", "--sides"},
+            split = ",",
+            defaultValue = "ours,reference,kafka",
+            description = "The brokers to measure.")
     private List<Broker> sides;
 
     @Option(names = "--cold", defaultValue = "30", description = "Seconds of the cold phase; 0 skips it.")
@@ -64,7 +68,11 @@ final class LatencyCommand implements Callable<Integer> {
     @Option(names = "--warm", defaultValue = "8", description = "Seconds at each warm rate; 0 skips them.")
     private int warmSeconds;
 
-    @Option(names = "--rates", split = ",", defaultValue = "1000,5000,10000", description = "Warm rates, in this order.")
+    @Option(
+            names = "--rates",
+            split = ",",
+            defaultValue = "1000,5000,10000",
+            description = "Warm rates, in this order.")
     private List<Integer> rates;
 
     @Option(names = "--per-second", description = "Prints a line for each second after a phase.")
@@ -73,7 +81,9 @@ final class LatencyCommand implements Callable<Integer> {
     @Option(names = "--via-follower", description = "NATS clients connect to a follower instead of the leader.")
     private boolean viaFollower;
 
-    @Option(names = "--no-acks", description = "Like an ordered consumer, the NATS consumer is not replicated and acknowledges nothing.")
+    @Option(
+            names = "--no-acks",
+            description = "Like an ordered consumer, the NATS consumer is not replicated and acknowledges nothing.")
     private boolean noAcks;
 
     @Option(names = "--fsync", description = "The reference syncs every write to disk too.")
@@ -82,10 +92,16 @@ final class LatencyCommand implements Callable<Integer> {
     @Option(names = "--kafka", paramLabel = "DIR", description = "Kafka's jars, which must be on the class path too.")
     private Path kafka;
 
-    @Option(names = "--kafka-linger", defaultValue = "5", description = "The producer's linger.ms; 5 is Kafka's default.")
+    @Option(
+            names = "--kafka-linger",
+            defaultValue = "5",
+            description = "The producer's linger.ms; 5 is Kafka's default.")
     private int lingerMillis;
 
-    @Option(names = "--chart", paramLabel = "FILE", description = "Writes an SVG of p50 and p99 against the warm rates.")
+    @Option(
+            names = "--chart",
+            paramLabel = "FILE",
+            description = "Writes an SVG of p50 and p99 against the warm rates.")
     private Path chart;
 
     private final Results results = new Results();
@@ -93,7 +109,9 @@ final class LatencyCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         List<Phase> phases = phases();
-        if (chart != null && (warmSeconds == 0 || !Files.isDirectory(chart.toAbsolutePath().resolveSibling(".")))) {
+        if (chart != null
+                && (warmSeconds == 0
+                        || !Files.isDirectory(chart.toAbsolutePath().resolveSibling(".")))) {
             throw new ParameterException(command.commandLine(), "--chart needs warm phases and an existing folder");
         }
         if (sides.contains(Broker.KAFKA)) {
@@ -122,10 +140,13 @@ final class LatencyCommand implements Callable<Integer> {
         rates.forEach(rate -> phases.add(new Phase(false, rate, warmSeconds)));
         phases.removeIf(phase -> phase.seconds() == 0);
         if (phases.isEmpty()
-                || phases.stream().anyMatch(p -> p.rate() < 1 || p.rate() > MAX_RATE || p.seconds() < 0 || p.seconds() > MAX_SECONDS)) {
+                || phases.stream()
+                        .anyMatch(p ->
+                                p.rate() < 1 || p.rate() > MAX_RATE || p.seconds() < 0 || p.seconds() > MAX_SECONDS)) {
             throw new ParameterException(
                     command.commandLine(),
-                    "rates must be from 1 to " + MAX_RATE + "; --cold and --warm from 0 to " + MAX_SECONDS + ", and not both 0");
+                    "rates must be from 1 to " + MAX_RATE + "; --cold and --warm from 0 to " + MAX_SECONDS
+                            + ", and not both 0");
         }
         return phases;
     }

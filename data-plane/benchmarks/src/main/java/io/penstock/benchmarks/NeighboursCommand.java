@@ -79,7 +79,8 @@ final class NeighboursCommand implements Callable<Integer> {
         boolean withLimits = side == Side.OURS && cases.stream().anyMatch(Disturbances.Case::limited);
         String accounts = Tenant.accounts(withLimits ? "rate_limits { " + rateLimits + " }" : "");
         String block = "sync_interval: " + (fsync ? "always" : "\"2m\"") + "\n" + (side == Side.OURS ? jetStream : "");
-        try (Cluster cluster = Cluster.start(servers.executable(side), 1, new Node.Settings(block, accounts, Map.of()))) {
+        try (Cluster cluster =
+                Cluster.start(servers.executable(side), 1, new Node.Settings(block, accounts, Map.of()))) {
             Node node = cluster.nodes().getFirst();
             try (AckProbe probe = AckProbe.start(node, 1);
                     Tenant loud = new Tenant(node, Tenant.LOUD, 1);
@@ -104,7 +105,8 @@ final class NeighboursCommand implements Callable<Integer> {
                     try {
                         whole &= (each.limited() && server.side() != Side.OURS) || measure(server, each);
                     } catch (IOException e) {
-                        System.out.printf("%s on %s FAILED: %s%n", each.name(), Servers.plain(server.side()), e.getMessage());
+                        System.out.printf(
+                                "%s on %s FAILED: %s%n", each.name(), Servers.plain(server.side()), e.getMessage());
                         whole = false;
                     }
                 }

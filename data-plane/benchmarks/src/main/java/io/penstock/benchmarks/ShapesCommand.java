@@ -178,7 +178,10 @@ final class ShapesCommand implements Callable<Integer> {
         fresh(String.format("%s, after %,d", name, selection.scaled(40_000)), side -> {
             try (ServerProcess server = ServerProcess.start(servers.executable(side), FSYNC)) {
                 NatsBench.createStream(servers.cli(), server.url());
-                report.add(String.format("%s, first %,d", name, selection.scaled(10_000)), side, cli(server, publish, 10_000));
+                report.add(
+                        String.format("%s, first %,d", name, selection.scaled(10_000)),
+                        side,
+                        cli(server, publish, 10_000));
                 cli(server, publish, 30_000);
                 return cli(server, publish, 10_000);
             }

@@ -72,7 +72,8 @@ final class StartCommand implements Callable<Integer> {
             long created = System.nanoTime();
             api.require(
                     "CONSUMER.CREATE." + stream + ".C",
-                    "{\"stream_name\":\"" + stream + "\",\"config\":{\"durable_name\":\"C\",\"ack_policy\":\"explicit\"}}");
+                    "{\"stream_name\":\"" + stream
+                            + "\",\"config\":{\"durable_name\":\"C\",\"ack_policy\":\"explicit\"}}");
             long end = System.nanoTime();
             add("exec to listening, with JetStream", side, server.startNanos());
             add("first login", side, loggedIn - begin);

@@ -26,7 +26,8 @@ class RequestTakeoverTest {
         cluster.create("S", 3, ATOMIC);
         cluster.createConsumer("S", "c", "");
         cluster.store("S.1");
-        cluster.client.subscribe("reply.*", message -> answers.get(message.subject()).add(Message.of(message)));
+        cluster.client.subscribe(
+                "reply.*", message -> answers.get(message.subject()).add(Message.of(message)));
         cluster.nodes.run(2 * SECOND);
     }
 

@@ -55,8 +55,12 @@ class LeaderTransferWireTest {
     private static Void askUntilDone(TestingNode node, Future<?> transfers) throws Exception {
         try (TestingClient client = TestingClient.connect(node, "a")) {
             while (!transfers.isDone()) {
-                assertThat(client.ask("STREAM.MSG.GET.S", "{'seq':1}").has("type")).as("read answered").isTrue();
-                assertThat(client.ask("CONSUMER.PAUSE.S.c", "").has("type")).as("change answered").isTrue();
+                assertThat(client.ask("STREAM.MSG.GET.S", "{'seq':1}").has("type"))
+                        .as("read answered")
+                        .isTrue();
+                assertThat(client.ask("CONSUMER.PAUSE.S.c", "").has("type"))
+                        .as("change answered")
+                        .isTrue();
             }
         }
         return null;

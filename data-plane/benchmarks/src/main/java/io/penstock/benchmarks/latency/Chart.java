@@ -56,8 +56,12 @@ final class Chart {
         }
         panel(65, "p50", Point::p50);
         panel(485, "p99", Point::p99);
-        text(420, 390, "middle", "Three replicas, 1 KiB. Median and range of the rounds, on logarithmic axes."
-                + (points.stream().anyMatch(Point::faulty) ? " A ring marks lost or failed messages." : ""));
+        text(
+                420,
+                390,
+                "middle",
+                "Three replicas, 1 KiB. Median and range of the rounds, on logarithmic axes."
+                        + (points.stream().anyMatch(Point::faulty) ? " A ring marks lost or failed messages." : ""));
         return svg.append("</svg>\n").toString();
     }
 
@@ -66,7 +70,11 @@ final class Chart {
         for (int power = lowest; power <= highest; power++) {
             double millis = Math.pow(10, power);
             line("M" + left + " " + y(millis) + "h" + PANEL_WIDTH, GREY, 0.4, "none");
-            text(left - 8, y(millis) + 4, "end", NumberFormat.getInstance(Locale.ROOT).format(millis));
+            text(
+                    left - 8,
+                    y(millis) + 4,
+                    "end",
+                    NumberFormat.getInstance(Locale.ROOT).format(millis));
         }
         for (int rate : rates) {
             text(left + x(rate), BOTTOM + 20, "middle", String.format(Locale.ROOT, "%,d", rate));
@@ -111,6 +119,7 @@ final class Chart {
     }
 
     private void text(int x, int y, String anchor, String text) {
-        svg.append("<text x=\"%s\" y=\"%s\" text-anchor=\"%s\" fill=\"%s\">%s</text>\n".formatted(x, y, anchor, GREY, text));
+        svg.append("<text x=\"%s\" y=\"%s\" text-anchor=\"%s\" fill=\"%s\">%s</text>\n"
+                .formatted(x, y, anchor, GREY, text));
     }
 }

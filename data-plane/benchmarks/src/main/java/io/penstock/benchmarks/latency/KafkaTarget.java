@@ -30,7 +30,8 @@ public final class KafkaTarget implements Target {
     private final Events events;
     private final KafkaProducer<byte[], byte[]> producer;
     private final KafkaConsumer<ByteBuffer, ByteBuffer> consumer;
-    private final Thread poller = Thread.ofPlatform().daemon().name("kafka-consumer").unstarted(this::poll);
+    private final Thread poller =
+            Thread.ofPlatform().daemon().name("kafka-consumer").unstarted(this::poll);
 
     private KafkaTarget(KafkaCluster cluster, int lingerMillis, Events events) {
         this.cluster = cluster;
@@ -73,7 +74,9 @@ public final class KafkaTarget implements Target {
                 }
                 LockSupport.parkNanos(100_000_000);
             }
-            admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) size))).all().get();
+            admin.createTopics(List.of(new NewTopic(TOPIC, 1, (short) size)))
+                    .all()
+                    .get();
         }
     }
 

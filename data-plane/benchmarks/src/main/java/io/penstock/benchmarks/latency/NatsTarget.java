@@ -53,7 +53,8 @@ public final class NatsTarget implements Target {
             Node node = nodes.getFirst();
             if (size > 1) {
                 node = nodes.get((nodes.indexOf(cluster.node(leader)) + (clients.viaFollower() ? 1 : 0)) % size);
-                System.err.println("the leader is process " + cluster.node(leader).pid());
+                System.err.println(
+                        "the leader is process " + cluster.node(leader).pid());
             }
             NatsTarget target = new NatsTarget(cluster, node);
             target.subscribe(clients.acks(), events);

@@ -19,12 +19,18 @@ public final class Results {
                 .computeIfAbsent(side, _ -> new ArrayList<>())
                 .add(result);
         for (int i = 0; perSecond && i < phase.seconds(); i++) {
-            System.err.printf("  second %-16d %s%n", i + 1, percentiles(result.bySecond().get(i)));
+            System.err.printf(
+                    "  second %-16d %s%n", i + 1, percentiles(result.bySecond().get(i)));
         }
         Usage usage = result.usage();
         System.err.printf(
                 "%-13s %-11s %s; nodes %.2f cores; client %.2f cores, GC %d ms%n",
-                phase, side, percentiles(result.latencies()), usage.cores(), usage.clientCores(), usage.clientGcMillis());
+                phase,
+                side,
+                percentiles(result.latencies()),
+                usage.cores(),
+                usage.clientCores(),
+                usage.clientGcMillis());
         if (!result.faults().isEmpty()) {
             fail(side + ", " + phase, result.faults());
         }
@@ -49,13 +55,23 @@ public final class Results {
         table(
                 "Publish to delivery in ms: median (range) of the rounds.",
                 List.of("p50", "p90", "p99", "p99.9", "max"),
-                List.of(r -> r.millisAt(50), r -> r.millisAt(90), r -> r.millisAt(99), r -> r.millisAt(99.9), r -> r.millisAt(100)));
+                List.of(
+                        r -> r.millisAt(50),
+                        r -> r.millisAt(90),
+                        r -> r.millisAt(99),
+                        r -> r.millisAt(99.9),
+                        r -> r.millisAt(100)));
         table(
                 "The three nodes together, and the client.",
                 List.of("cores", "resident MiB", "write_bytes MiB/s", "client cores"),
-                List.of(r -> r.usage().cores(), r -> (double) r.usage().residentMib(), r -> r.usage().writtenMibPerSecond(), r -> r.usage().clientCores()));
+                List.of(
+                        r -> r.usage().cores(),
+                        r -> (double) r.usage().residentMib(),
+                        r -> r.usage().writtenMibPerSecond(),
+                        r -> r.usage().clientCores()));
         System.out.printf(
-                "%n%s%n", faultless() ? "Every message was acknowledged and delivered once." : String.join("\n", faults));
+                "%n%s%n",
+                faultless() ? "Every message was acknowledged and delivered once." : String.join("\n", faults));
     }
 
     /** An SVG of the warm phases. */

@@ -27,7 +27,8 @@ public final class Cluster implements AutoCloseable {
         return start(executable, 3, new Node.Settings(jetStream, "", Map.of()));
     }
 
-    public static Cluster start(Path executable, int size, Node.Settings settings) throws IOException, InterruptedException {
+    public static Cluster start(Path executable, int size, Node.Settings settings)
+            throws IOException, InterruptedException {
         Cluster cluster = new Cluster(Files.createTempDirectory("penstock-bench-"));
         // Who interrupts a measurement leaves nothing behind.
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::abandon));

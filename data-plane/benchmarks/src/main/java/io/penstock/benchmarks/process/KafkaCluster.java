@@ -75,8 +75,16 @@ public final class KafkaCluster implements AutoCloseable {
                     min.insync.replicas=%d
                     offsets.topic.replication.factor=%d
                     offsets.topic.num.partitions=1
-                    """.formatted(id, addresses.get(id), controllers.get(id), String.join(",", voters), folder.resolve(id + ".store"), size / 2 + 1, size);
-            files.add(Files.writeString(folder.resolve(id + ".properties"), text).toString());
+                    """.formatted(
+                            id,
+                            addresses.get(id),
+                            controllers.get(id),
+                            String.join(",", voters),
+                            folder.resolve(id + ".store"),
+                            size / 2 + 1,
+                            size);
+            files.add(
+                    Files.writeString(folder.resolve(id + ".properties"), text).toString());
         }
         return files;
     }
@@ -88,7 +96,8 @@ public final class KafkaCluster implements AutoCloseable {
         command.addAll(List.of(arguments));
         processes.add(new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("log").toFile()))
+                .redirectOutput(
+                        ProcessBuilder.Redirect.appendTo(folder.resolve("log").toFile()))
                 .start());
     }
 

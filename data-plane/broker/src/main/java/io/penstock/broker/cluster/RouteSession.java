@@ -95,7 +95,8 @@ final class RouteSession implements RouteSink {
         this.tls = admission.tls();
         this.dialSecret = admission.dialSecret();
         this.parser = new RouteParser(this, context.options().maxControlLine() * Greeting.LINE_FACTOR);
-        this.reader = new MessageReader(context.node(), context.routers().of(route.lane), route, route::peer, context.registry()::undelivered);
+        this.reader = new MessageReader(
+                context.node(), context.routers().of(route.lane), route, route::peer, context.registry()::undelivered);
         this.accounts = new AccountTable(context.registry());
     }
 

@@ -1,9 +1,9 @@
 package io.penstock.broker.transport;
 
-import java.util.concurrent.Executor;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import io.penstock.broker.memory.NodeMemory;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 

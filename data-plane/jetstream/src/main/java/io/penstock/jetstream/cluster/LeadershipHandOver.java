@@ -58,7 +58,10 @@ public final class LeadershipHandOver {
         for (LocalGroup group : all) {
             if (group.log().role() == Role.LEADER && !group.successors().isEmpty()) {
                 Runnable transferred = transfers.part();
-                group.change(log -> log.transferLeadership(""), control, failure -> control.schedule(failure == null ? LINGER_NANOS : 0, transferred));
+                group.change(
+                        log -> log.transferLeadership(""),
+                        control,
+                        failure -> control.schedule(failure == null ? LINGER_NANOS : 0, transferred));
             }
         }
         transfers.start();

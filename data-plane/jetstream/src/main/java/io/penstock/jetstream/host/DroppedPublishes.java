@@ -34,7 +34,8 @@ public final class DroppedPublishes {
         if (subject.startsWith("$JS.API.")) {
             return ApiSubjects.asksForMessages(subject);
         }
-        StreamConfig stream = hosts.control().clustered() ? hosts.catalog().streamFor(account, Subjects.toUtf8(subject)) : null;
+        StreamConfig stream =
+                hosts.control().clustered() ? hosts.catalog().streamFor(account, Subjects.toUtf8(subject)) : null;
         return stream != null && !stream.noAck();
     }
 

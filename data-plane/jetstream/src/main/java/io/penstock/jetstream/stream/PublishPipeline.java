@@ -186,9 +186,7 @@ final class PublishPipeline {
             command.cameEarly();
         }
         // With gateways both leaders are in one queue group, so only one of them hears a message.
-        return arrival == null
-                || writer.account().loopContext().regional()
-                || arrival.takes(command);
+        return arrival == null || writer.account().loopContext().regional() || arrival.takes(command);
     }
 
     /** The stream is in this group from now on, and was in another. */

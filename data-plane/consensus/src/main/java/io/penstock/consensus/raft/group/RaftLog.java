@@ -85,7 +85,8 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         this.replication = new Replication(node, state, handle, loop, this::idleLeader);
         this.runner = new GroupEngine(
                 node, state, handle, lease, replication, new GroupMachine(this, delivery), this::yieldLeadership);
-        this.endpoint = new GroupEndpoint(state, handle, lease, elections, replication, copies, delivery, this::challenged);
+        this.endpoint =
+                new GroupEndpoint(state, handle, lease, elections, replication, copies, delivery, this::challenged);
         this.changes = new MemberChanges(node, state, handle, this::role, delivery, loop);
         this.checkpoints = new CheckpointRounds(node, this, state, handle, delivery);
     }

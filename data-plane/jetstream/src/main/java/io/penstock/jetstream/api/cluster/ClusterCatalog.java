@@ -25,7 +25,12 @@ public final class ClusterCatalog implements StreamCatalog {
     private final RequestTakeover takeover;
 
     public ClusterCatalog(
-            MetaMachine machine, LeaderRouting routing, StreamLists lists, AccountInfo info, ClusterChanges changes, RequestTakeover takeover) {
+            MetaMachine machine,
+            LeaderRouting routing,
+            StreamLists lists,
+            AccountInfo info,
+            ClusterChanges changes,
+            RequestTakeover takeover) {
         this.machine = machine;
         this.routing = routing;
         this.lists = lists;

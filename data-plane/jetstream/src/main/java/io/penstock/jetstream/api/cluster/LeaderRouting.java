@@ -42,7 +42,12 @@ public final class LeaderRouting {
     private final RequestTakeover takeover;
 
     public LeaderRouting(
-            GroupHosts hosts, MetaMachine machine, MembershipStatus membership, JoiningNodes joining, PeerRpc rpc, RequestTakeover takeover) {
+            GroupHosts hosts,
+            MetaMachine machine,
+            MembershipStatus membership,
+            JoiningNodes joining,
+            PeerRpc rpc,
+            RequestTakeover takeover) {
         this.hosts = hosts;
         this.machine = machine;
         this.membership = membership;
@@ -171,7 +176,9 @@ public final class LeaderRouting {
             if (!still.getAsBoolean() || call.account().client() == null) {
                 return;
             }
-            if (delays > 1 && !machine.state().members().isEmpty() && machine.state().members().stream().allMatch(rpc::online)) {
+            if (delays > 1
+                    && !machine.state().members().isEmpty()
+                    && machine.state().members().stream().allMatch(rpc::online)) {
                 later(call, still, answer, delays - 1);
             } else {
                 takeover.forget(call);

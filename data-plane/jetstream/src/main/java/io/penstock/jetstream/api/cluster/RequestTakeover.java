@@ -93,8 +93,9 @@ public final class RequestTakeover {
     public void step() {
         long now = loop.steady();
         skipped.removeHeardBefore(now - MAX_AGE_NANOS);
-        List<String> offline =
-                machine.state().members().stream().filter(node -> !rpc.online(node)).toList();
+        List<String> offline = machine.state().members().stream()
+                .filter(node -> !rpc.online(node))
+                .toList();
         offlineSince.keySet().retainAll(offline);
         offline.forEach(node -> offlineSince.putIfAbsent(node, now));
     }
@@ -150,13 +151,15 @@ public final class RequestTakeover {
         }
         ours.forEach(entry -> entry.claimed = true);
         List<String> witnesses = witnesses();
-        List<String> peers = witnesses.stream().filter(node -> !node.equals(self)).toList();
+        List<String> peers =
+                witnesses.stream().filter(node -> !node.equals(self)).toList();
         List<Long> fingerprints = ours.stream().map(entry -> entry.fingerprint).toList();
         rpc.askAll(peers, new PeerRequest.Skipped(account, fingerprints, witnesses), TIMEOUT, replies -> {
             for (Entry entry : ours) {
                 entry.claimed = false;
                 boolean confirmed = replies.size() == peers.size()
-                        && replies.values().stream().allMatch(reply -> reply.requests().contains(entry.fingerprint));
+                        && replies.values().stream()
+                                .allMatch(reply -> reply.requests().contains(entry.fingerprint));
                 if (confirmed && skipped.remove(entry)) {
                     run(entry.call.heardAt(loop.steady()));
                 }

@@ -361,15 +361,16 @@ public final class ConsumerChanges {
         StreamLeader stream = Calls.stream(call, streamName);
         ConsumerConfig config = ConsumerRequests.consumer(stream, name).config();
         byte[] body = new ByteWriter(32).text(name).toBytes();
-        DeferredCleanup.propose(stream.group(), stream.machine(), RecordType.CONSUMER_DELETE, body, Calls.waiter(call, result -> {
-            if (result == ApplyResult.Status.DONE) {
-                Responder.success(call, "consumer_delete_response");
-                call.account().advisories().consumer("DELETED", streamName, name, "delete");
-                AuditEvents.consumer(call, "delete", streamName, config);
-            } else {
-                Responder.error(call, "consumer_delete_response", JsError.CONSUMER_NOT_FOUND.of());
-            }
-        }));
+        DeferredCleanup.propose(
+                stream.group(), stream.machine(), RecordType.CONSUMER_DELETE, body, Calls.waiter(call, result -> {
+                    if (result == ApplyResult.Status.DONE) {
+                        Responder.success(call, "consumer_delete_response");
+                        call.account().advisories().consumer("DELETED", streamName, name, "delete");
+                        AuditEvents.consumer(call, "delete", streamName, config);
+                    } else {
+                        Responder.error(call, "consumer_delete_response", JsError.CONSUMER_NOT_FOUND.of());
+                    }
+                }));
     }
 
     public void pause(ApiCall call, String streamName, String name) throws InvalidJsonException {
