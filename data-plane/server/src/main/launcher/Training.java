@@ -28,6 +28,9 @@ public final class Training {
     /** Records which methods are hot, but no profiles: those would start the optimising compiler at once on every node. */
     private static final String WITHOUT_PROFILES = " -XX:TieredStopAtLevel=2 -XX:Tier0ProfilingStartPercentage=100000";
 
+    /** Cached machine code could use instructions that the processor of another machine lacks. */
+    private static final String PORTABLE = " -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTStubCaching";
+
     private interface Step {
         void run() throws IOException;
     }
@@ -56,7 +59,7 @@ public final class Training {
     private static void train(String[] arguments) throws IOException, InterruptedException {
         Training training = new Training(Path.of(arguments[1]), Path.of(arguments[3]));
         Path written = training.work.resolve("new.aot");
-        String recording = "-XX:AOTCacheOutput=" + written + WITHOUT_PROFILES;
+        String recording = "-XX:AOTCacheOutput=" + written + WITHOUT_PROFILES + PORTABLE;
         switch (arguments[0]) {
             case "alone" -> training.alone(recording);
             case "cluster" -> training.cluster(recording);
