@@ -148,4 +148,21 @@ class RequestTakeoverTest {
         assertThat(older).isEmpty();
         assertThat(newer).hasSize(1);
     }
+
+    @Test
+    void refusesAPurgeThatIsConfirmedAfterItsClientHasGoneOn() {
+        List<String> followers = cluster.info("S").at("/cluster/replicas").findValuesAsText("name");
+        cluster.crash(followers.getFirst(), false);
+        cluster.nodes.run(3 * SECOND);
+        send(STEP_DOWN, "{\"placement\":{\"preferred\":\"" + followers.getLast() + "\"}}");
+        while (cluster.led().size() == 3 && answers.get("reply.0").isEmpty()) {
+            cluster.nodes.run(SECOND / 100_000);
+        }
+        List<Message> purged = send("$JS.API.STREAM.PURGE.S", "");
+        cluster.nodes.run(3 * SECOND / 2);
+        cluster.store("S.1");
+        cluster.nodes.run(8 * SECOND);
+        assertThat(messages()).isEqualTo(2);
+        assertThat(purged).singleElement().matches(answer -> answer.payload().contains("10008"));
+    }
 }

@@ -34,7 +34,23 @@ public final class ApiSubjects {
     /** Requests of the catalog whose outcome depends on what was published before. */
     private static final List<String> AFTER_WRITES = List.of("LIST", "UPDATE.", "DELETE.");
 
+    private static final List<String> READS = List.of(
+            "INFO",
+            "DIRECT.",
+            "STREAM.INFO.",
+            "STREAM.LIST",
+            "STREAM.NAMES",
+            "STREAM.MSG.GET.",
+            "CONSUMER.INFO.",
+            "CONSUMER.LIST.",
+            "CONSUMER.NAMES.");
+
     private ApiSubjects() {}
+
+    /** Whether the request is known to change nothing. */
+    public static boolean onlyReads(String subject) {
+        return startsWithAny(subject, API.length(), READS);
+    }
 
     /** The token that names a stream, as it stands in the subject; null when there is none. */
     public static String stream(String subject) {

@@ -2,6 +2,8 @@ package io.penstock.jetstream.api.cluster;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.api.cluster.SkippedRequests.Entry;
+import io.penstock.jetstream.api.request.Responder;
+import io.penstock.jetstream.api.request.ResponseTypes;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
@@ -9,6 +11,7 @@ import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.ApiSubjects;
 import io.penstock.jetstream.host.CallScope;
 import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.protocol.jetstream.JsError;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,6 +29,9 @@ import java.util.stream.Collectors;
 public final class RequestTakeover {
     /** The default timeout of most clients. */
     private static final long MAX_AGE_NANOS = 5_000_000_000L;
+
+    /** Below the shortest default timeout of a client: a late purge would delete what its client has published since. */
+    private static final long MAX_CHANGE_AGE_NANOS = 1_500_000_000L;
 
     private static final long MIN_PAUSE_NANOS = 5_000_000L;
     private static final long MAX_PAUSE_NANOS = 500_000_000L;
@@ -161,11 +167,20 @@ public final class RequestTakeover {
                         && replies.values().stream()
                                 .allMatch(reply -> reply.requests().contains(entry.fingerprint));
                 if (confirmed && skipped.remove(entry)) {
-                    run(entry.call.heardAt(loop.steady()));
+                    runOrRefuse(entry.call);
                 }
             }
             poll.timer = loop.schedule(poll.pause, () -> ask(account, poll));
         });
+    }
+
+    private void runOrRefuse(ApiCall call) {
+        long now = loop.steady();
+        if (ApiSubjects.onlyReads(call.subject()) || now - call.heard() <= MAX_CHANGE_AGE_NANOS) {
+            run(call.heardAt(now));
+        } else if (call.account().client() != null) {
+            Responder.error(call, ResponseTypes.of(call.subject().split("\\.", -1)), JsError.CLUSTER_NOT_AVAIL.of());
+        }
     }
 
     private static void run(ApiCall call) {
