@@ -84,7 +84,7 @@ func (f *folder) write(configuration string) {
 	}
 }
 
-// start begins a Terraform command.
+// command prepares a Terraform command without starting it.
 func (f *folder) command(out *bytes.Buffer, args ...string) *exec.Cmd {
 	program := os.Getenv("TF_ACC_TERRAFORM_PATH")
 	if program == "" {
