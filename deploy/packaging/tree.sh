@@ -30,17 +30,27 @@ make_runtime() {
   "$1/bin/java" -XX:+UseCompactObjectHeaders -Xshare:dump >/dev/null
 }
 
+# The broker with start-up caches. They fit only the runtime that trained them, and the jar with the time that packages give it.
+make_broker() {
+  mkdir -p "$1/lib"
+  cp -a "$SERVER_DIST"/{nats-server,train-caches} "$1"
+  cp -a "$SERVER_DIST"/lib/{*.jar,native,training} "$1/lib"
+  touch -d "$(pom_value project.build.outputTimestamp)" "$1"/lib/*.jar
+  step "Training the broker's start-up caches" \
+    env PENSTOCK_AOT=on PENSTOCK_TRAINER_JDK="$JAVA_HOME" JAVA_HOME="$STAGE/runtime" "$1/train-caches"
+  rm -r "$1/train-caches" "$1/lib/training"
+}
+
 stage_broker() {
   [ ! -d "$TREE/lib/broker" ] || return 0
   build_server
   cached runtime "$RUNTIME_MODULES $(cat "$JAVA_HOME/release") $(cksum <"$JAVA_HOME/lib/security/cacerts")" make_runtime
-  mkdir -p "$TREE/bin" "$TREE/lib/broker/lib"
+  mkdir -p "$TREE/bin" "$TREE/lib"
   cp -al "$STAGE/runtime" "$TREE/lib/runtime"
   cp "$ROOT/LICENSE" "$TREE"
   printf '%s\n' "$VERSION" >"$TREE/VERSION"
-  # Without the start-up caches: they fit only the JDK that trained them.
-  cp -a "$SERVER_DIST/nats-server" "$TREE/lib/broker"
-  cp -a "$SERVER_DIST"/lib/*.jar "$SERVER_DIST/lib/native" "$TREE/lib/broker/lib"
+  cached broker "$(cat "$STAGE/runtime.key" "$SERVER_DIST/nats-server") $(pom_value project.build.outputTimestamp)" make_broker
+  cp -al "$STAGE/broker" "$TREE/lib/broker"
   install "$PACKAGING/launchers/program.sh" "$TREE/bin/nats-server"
 }
 

@@ -94,6 +94,8 @@ test('terraform init finds the provider in the mirror', () => {
 test('the broker archive, called through a link, keeps a value and stops cleanly', async () => {
   const link = join(work, 'nats-server');
   symlinkSync(join(unpack('penstock-broker', join(work, 'broker')), 'bin', 'nats-server'), link);
+  // With this flag the JVM refuses to start unless the packaged cache fits.
+  execFileSync('env', ['PENSTOCK_JAVA_OPTS=-XX:AOTMode=on', link, '-v'], { ...user, stdio: 'ignore' });
   const node = spawn(link, ['-a', '127.0.0.1', '-p', '-1', '-js', '-sd', join(work, 'my home', 'store')], user);
   const ended = once(node, 'exit');
   let log = '';

@@ -20,7 +20,8 @@ fi
 if [ -e "$caches.alone.aot" ] && [ -e "$caches.cluster.aot" ]; then
     exit 0
 fi
-java_home=$(PENSTOCK_PRINT_JAVA_HOME=1 "$home/nats-server")
+# The training program needs a compiler. Packaging names another JDK for it, because the server's runtime has none.
+java_home=${PENSTOCK_TRAINER_JDK:-$(PENSTOCK_PRINT_JAVA_HOME=1 "$home/nats-server")}
 
 train() {
     [ ! -e "$caches.$1.aot" ] || return 0

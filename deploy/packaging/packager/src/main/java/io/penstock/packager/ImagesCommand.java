@@ -131,11 +131,18 @@ final class ImagesCommand implements Callable<Integer> {
                 for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                     if (taken.add(file)) {
                         String mode = Files.isExecutable(file) ? "755" : "644";
-                        layer.addEntry(file, to.resolve(from.relativize(file)), FilePermissions.fromOctalString(mode));
+                        Path name = from.relativize(file);
+                        layer.addEntry(file, to.resolve(name), FilePermissions.fromOctalString(mode), time(file, name));
                     }
                 }
             }
         }
         return layer;
+    }
+
+    /** The broker's jar keeps its time, because the JVM ignores the start-up caches if that changes. */
+    private static Instant time(Path file, Path name) throws IOException {
+        boolean cached = name.startsWith("lib/broker") && name.toString().endsWith(".jar");
+        return cached ? Files.getLastModifiedTime(file).toInstant() : TIME;
     }
 }
