@@ -297,7 +297,9 @@ public final class Mesh implements ClusterView, ClusterInterest, ClusterLinks {
         boolean first = route.slot() == 0;
         metOthers = true;
         node.set(route.slot(), route);
-        node.info = route.remote();
+        if (describes(node, route)) {
+            node.info = route.remote();
+        }
         activate();
         route.onLoop(route.session::open);
         if (first) {
@@ -309,6 +311,11 @@ public final class Mesh implements ClusterView, ClusterInterest, ClusterLinks {
         if (node.isComplete() && !node.announced) {
             announce(node);
         }
+    }
+
+    /** A node announces its changes in order on its first route. An INFO on another route may be older than those. */
+    private static boolean describes(RemoteNode node, RouteConnection route) {
+        return node.at(0) == null || node.at(0) == route;
     }
 
     /** So that this side dials too when the route is lost. */
@@ -428,7 +435,10 @@ public final class Mesh implements ClusterView, ClusterInterest, ClusterLinks {
             if (node == null) {
                 return;
             }
-            if (said.node().serverId().equals(node.id)) {
+            boolean own = said.node().serverId().equals(node.id);
+            if (own && !describes(node, route)) {
+                node.hear(node.info);
+            } else if (own) {
                 boolean changed = !said.node().equals(node.info.node());
                 node.hear(said);
                 urlsChanged();

@@ -516,4 +516,23 @@ class MeshTest {
             TestingNodes.awaitNoInterest(one, "A", "flood");
         }
     }
+
+    @Test
+    void aLaterRouteDoesNotReplaceWhatANodeSaidOnItsFirst() throws Exception {
+        String greeting = route("NX", "x", "TEST").replace("\"port\":1", "\"port\":1,\"route_pool_size\":2");
+        String info = greeting.substring(greeting.indexOf("INFO"));
+        try (TestingNodes.Node one = node("n1", 0);
+                RawClient first = new RawClient(one.broker().clusterAddress().getPort());
+                RawClient second = new RawClient(one.broker().clusterAddress().getPort())) {
+            first.send(greeting);
+            first.until("PONG\r\n");
+            first.send(info.replace("\"port\":1", "\"port\":1,\"tags\":[\"new\"]"));
+            first.until("PONG\r\n");
+
+            second.send(greeting.replace("\"port\":1", "\"port\":1,\"route_pool_idx\":1"));
+
+            TestingNodes.await("the node", () -> one.broker().cluster().nodes().containsKey("x"));
+            assertThat(one.broker().cluster().nodes().get("x").tags()).containsExactly("new");
+        }
+    }
 }
