@@ -133,6 +133,10 @@ public final class LocalAccount implements RoutingAccount {
     }
 
     private void closeExcess() {
+        if (restriction.stopsAll()) {
+            // The suspension closes them all, and its reason must not be overtaken by this one.
+            return;
+        }
         for (Connection one : connections.excess(limits)) {
             one.close(ClosedReason.MAX_ACCOUNT_CONNECTIONS_EXCEEDED, ErrorText.ACCOUNT_CONNECTIONS);
         }

@@ -1,5 +1,9 @@
 package io.penstock.broker.node;
 
+import io.penstock.broker.client.ClientConnection;
+import io.penstock.broker.AccountLimits;
+import io.penstock.broker.internal.Restriction;
+import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.Account;
@@ -270,6 +274,22 @@ class AccountsTest {
             assertThat(b.traffic().inMessages()).isZero();
             Connection connection = a.connections().iterator().next();
             assertThat(connection.inMessages() + connection.outMessages()).isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aSuspendedClientHearsTheReasonWhenItsOwnLoopAppliesTheLimitFirst() throws Exception {
+        try (RawClient ann = ann()) {
+            ann.exchange("");
+            ClientConnection connection = (ClientConnection) a.connections().iterator().next();
+
+            connection.onLoop(() -> {
+                CompletableFuture.runAsync(() -> a.restrict(new Restriction(Restriction.Level.STOP_ALL, "abuse")))
+                        .join();
+                a.updateLimits(new AccountLimits(0, 0, -1, -1));
+            });
+
+            assertThat(ann.line()).contains("Account Suspended: abuse");
         }
     }
 }
