@@ -29,4 +29,9 @@ public record PublishRights(boolean needsAllow, List<String> allow, List<String>
         }
         return false;
     }
+
+    /** Whether this is {@link #ALL}. A record's first {@code equals} is slow, and would delay the first login. */
+    public boolean allowsAll() {
+        return !needsAllow && allow.isEmpty() && deny.isEmpty();
+    }
 }

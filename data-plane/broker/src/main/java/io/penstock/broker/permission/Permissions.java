@@ -58,9 +58,7 @@ public final class Permissions {
 
     /** Whether any publish is free, so that nothing need be checked. */
     public boolean publishesFreely() {
-        return !publishRights.needsAllow()
-                && publishRights.allow().isEmpty()
-                && publishRights.deny().isEmpty();
+        return publishRights.allowsAll();
     }
 
     /** Whether the lists let {@code subject} be published; tracked replies are the connection's business. */
