@@ -20,6 +20,17 @@ it('makes a mirror of a stream that another account shares', async () => {
     .toEqual({ name: 'ARRIVALS', opt_start_seq: '10000', external });
 });
 
+it.each([/^Transform subjects of/, /^To ?optional/])('drops the hidden field %s from a mirror', async (label) => {
+  const { state, user } = open(`${A}/streams/~new`);
+  await user.type(await screen.findByLabelText('Name'), 'PORT');
+  await user.click(screen.getByText('Subject transform'));
+  await user.type(screen.getByLabelText(label), 'port.>');
+  await user.click(screen.getByText('As a mirror of one stream'));
+  await user.type(screen.getByLabelText('Origin stream'), 'EVERYTHING{Enter}');
+  await expect.poll(() => state.streams.get('PORT')?.stream.mirror).toEqual({ name: 'EVERYTHING' });
+  expect(state.streams.get('PORT')?.stream.subject_transform).toBeFalsy();
+});
+
 it('puts a stalled source first, with its reason', async () => {
   open(`${A}/streams/EVERYTHING`);
   const [, first] = (await screen.findByLabelText('Origins of EVERYTHING')).querySelectorAll('tr');

@@ -64,11 +64,16 @@ function Identity({ form, others, editing }: Pick<Props, 'form' | 'others' | 'ed
 }
 
 function Input({ form, others, account, editing }: Props) {
+  const changeOrigins = (change: Partial<StreamForm>) => {
+    setOrigins(form, change);
+    // A mirror's form hides the transform, so it must be neither checked nor sent.
+    if (change.mirror) form.setValues({ transformSrc: '', transformDest: '' });
+  };
   return (
     <div className="form-group">
       <h2>Input</h2>
       <div>
-        <OriginFields of="stream" value={form.values} errors={form.errors} editing={editing !== undefined} onChange={(change) => setOrigins(form, change)}>
+        <OriginFields of="stream" value={form.values} errors={form.errors} editing={editing !== undefined} onChange={changeOrigins}>
           <OwnSubjects form={form} others={others} account={account} />
         </OriginFields>
       </div>
