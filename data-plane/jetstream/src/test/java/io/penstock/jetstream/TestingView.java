@@ -35,6 +35,11 @@ final class TestingView implements Assignments {
     }
 
     @Override
+    public boolean clusterArchives() {
+        return clusterUpToDate();
+    }
+
+    @Override
     public boolean clusterUpToDate() {
         return nodes.ofLastRelease.isEmpty();
     }

@@ -16,8 +16,11 @@ public record VersionRange(int lowest, int highest) {
     /** From this version on, nodes know the balancer's records, incremental snapshots and chunked manifests. */
     public static final int BALANCING = 4;
 
+    /** From this version on, nodes know the records and files of streams that archive to object storage. */
+    public static final int ARCHIVING = 5;
+
     /** What this release supports. */
-    public static final VersionRange SUPPORTED = new VersionRange(FIRST, BALANCING);
+    public static final VersionRange SUPPORTED = new VersionRange(FIRST, ARCHIVING);
 
     public VersionRange {
         if (lowest < FIRST || highest < lowest || highest > 255) {

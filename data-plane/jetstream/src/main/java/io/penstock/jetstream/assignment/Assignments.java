@@ -48,6 +48,11 @@ public interface Assignments {
         return false;
     }
 
+    /** Whether the cluster version is 5 or later, so that every node knows archived streams. */
+    default boolean clusterArchives() {
+        return false;
+    }
+
     /** Whether every node takes a batch's message once if it arrives both directly and forwarded: cluster version 4. */
     default boolean deduplicatesForwardedBatches() {
         return readsChunkedManifests();

@@ -98,6 +98,11 @@ final class AssignmentView implements Assignments {
     }
 
     @Override
+    public boolean clusterArchives() {
+        return state.clusterVersion() >= VersionRange.ARCHIVING;
+    }
+
+    @Override
     public long origin() {
         return state.origin() == 0 ? Long.MAX_VALUE : state.origin();
     }
