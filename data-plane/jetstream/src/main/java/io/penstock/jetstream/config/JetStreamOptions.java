@@ -1,6 +1,7 @@
 package io.penstock.jetstream.config;
 
 import io.penstock.protocol.metrics.Latencies;
+import io.penstock.storage.archive.ObjectArchive;
 import io.penstock.storage.disk.Disk;
 import io.penstock.storage.disk.FileDisk;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param latencies where durations are recorded
  * @param limits the limits in force; a reload replaces them while JetStream runs
  * @param disk what everything below the store directory is read and written with; default the plain file system
+ * @param archive the object store of archived streams; null when none is configured
  */
 public record JetStreamOptions(
         Path storeDirectory,
@@ -55,7 +57,8 @@ public record JetStreamOptions(
         long indexBytes,
         Latencies latencies,
         AtomicReference<ServerLimits> limits,
-        Disk disk) {
+        Disk disk,
+        ObjectArchive archive) {
     /** A node has a solo log for each loop, and the journal has places for so many. */
     public static final int MAX_LOOPS = 64;
 
@@ -154,6 +157,7 @@ public record JetStreamOptions(
         b.latencies = latencies;
         b.batches = batches();
         b.disk = disk;
+        b.archive = archive;
         return b;
     }
 
@@ -187,6 +191,7 @@ public record JetStreamOptions(
         private Latencies latencies = Latencies.NONE;
         private BatchLimits batches = BatchLimits.DEFAULT;
         private Disk disk = FileDisk.INSTANCE;
+        private ObjectArchive archive;
 
         private Builder() {}
 
@@ -325,6 +330,11 @@ public record JetStreamOptions(
             return this;
         }
 
+        public Builder archive(ObjectArchive value) {
+            this.archive = value;
+            return this;
+        }
+
         public JetStreamOptions build() {
             return new JetStreamOptions(
                     storeDirectory,
@@ -354,7 +364,8 @@ public record JetStreamOptions(
                             maxRequestBatch,
                             defaultMaxConsumers,
                             batches)),
-                    disk);
+                    disk,
+                    archive);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.penstock.storage.store;
 
+import io.penstock.storage.archive.ObjectArchive;
 import io.penstock.storage.cache.IndexMemory;
 import io.penstock.storage.file.FileOptions;
 
@@ -14,9 +15,10 @@ import io.penstock.storage.file.FileOptions;
  * @param openFiles segment files kept open, all stores of a directory together; default 512
  * @param listedMessages messages of one subject up to which their sequences are listed in memory, 8 bytes each; of more
  *     common subjects they are searched. Default 128
+ * @param archive reads archived messages; null when none is configured
  */
 public record StoreOptions(
-        int segmentBytes, int flushBytes, int tailBytes, IndexMemory indexMemory, int openFiles, int listedMessages) {
+        int segmentBytes, int flushBytes, int tailBytes, IndexMemory indexMemory, int openFiles, int listedMessages, ObjectArchive archive) {
     public static final StoreOptions DEFAULT =
             new StoreOptions(16 << 20, 64 << 10, 256 << 10, Runtime.getRuntime().maxMemory() / 4, 512, 128);
 
@@ -31,6 +33,12 @@ public record StoreOptions(
         }
     }
 
+    /** Options without an archive. */
+    public StoreOptions(
+            int segmentBytes, int flushBytes, int tailBytes, IndexMemory indexMemory, int openFiles, int listedMessages) {
+        this(segmentBytes, flushBytes, tailBytes, indexMemory, openFiles, listedMessages, null);
+    }
+
     /** Options with an index memory of their own. */
     public StoreOptions(
             int segmentBytes, int flushBytes, int tailBytes, long indexBytes, int openFiles, int listedMessages) {
@@ -43,10 +51,14 @@ public record StoreOptions(
 
     /** Options with this much memory for indexes. Make them once a node and give them to every directory. */
     public StoreOptions withIndexBytes(long bytes) {
-        return new StoreOptions(segmentBytes, flushBytes, tailBytes, bytes, openFiles, listedMessages);
+        return new StoreOptions(segmentBytes, flushBytes, tailBytes, bytes, openFiles, listedMessages).withArchive(archive);
     }
 
     public StoreOptions withSegmentBytes(int bytes) {
-        return new StoreOptions(bytes, flushBytes, tailBytes, indexMemory, openFiles, listedMessages);
+        return new StoreOptions(bytes, flushBytes, tailBytes, indexMemory, openFiles, listedMessages, archive);
+    }
+
+    public StoreOptions withArchive(ObjectArchive value) {
+        return new StoreOptions(segmentBytes, flushBytes, tailBytes, indexMemory, openFiles, listedMessages, value);
     }
 }
