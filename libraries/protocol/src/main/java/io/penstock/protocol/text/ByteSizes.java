@@ -3,10 +3,36 @@ package io.penstock.protocol.text;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** Formats sizes for refusals and log lines, in binary units. */
+/** Reads sizes, and formats them in binary units for refusals and log lines. */
 public final class ByteSizes {
+    private static final Pattern TYPED = Pattern.compile("(\\d+(?:\\.\\d+|,\\d{1,2})?)\\h*(?:([kmgt])(i?b?)|b|bytes)?");
+
     private ByteSizes() {}
+
+    /**
+     * Reads a size as people type it: {@code 4096}, {@code 500MB}, {@code 1.5 GiB}, {@code 2g}. Units with an {@code i}
+     * are binary and the others decimal. A comma before three digits may separate thousands, so it is refused.
+     *
+     * @throws IllegalArgumentException when it is no size or exceeds a long
+     */
+    public static long parse(String text) {
+        Matcher typed = TYPED.matcher(text.strip().toLowerCase(Locale.ROOT));
+        if (typed.matches()) {
+            BigDecimal bytes = new BigDecimal(typed.group(1).replace(',', '.'));
+            if (typed.group(2) != null) {
+                BigDecimal base = BigDecimal.valueOf(typed.group(3).startsWith("i") ? 1024 : 1000);
+                bytes = bytes.multiply(base.pow(1 + "kmgt".indexOf(typed.group(2))))
+                        .setScale(0, RoundingMode.DOWN);
+            }
+            if (bytes.scale() == 0 && bytes.toBigInteger().bitLength() < Long.SIZE) {
+                return bytes.longValue();
+            }
+        }
+        throw new IllegalArgumentException("\"" + text + "\" is not a size such as 500MB or 2GiB");
+    }
 
     /** Rounds down to two decimals: "6.12 GiB". */
     public static String rounded(long bytes) {
