@@ -46,8 +46,72 @@ public interface StreamStore extends AutoCloseable {
         return state().bytes();
     }
 
-    /** The message at {@code sequence}, or null when it is not held. */
+    /** The part of {@link #bytes} up to the last archived sequence. Constant time; equal on all replicas. */
+    default long archivedBytes() {
+        return 0;
+    }
+
+    /**
+     * The part of {@link #bytes} that is not archived, plus the local index files of the rest. Constant time; differs
+     * between replicas. The disk follows within two checkpoints.
+     */
+    default long localBytes() {
+        return bytes();
+    }
+
+    /** The counted bytes of a range, both ends included. Costs its segments, and the messages of the outer two. */
+    default long bytesBetween(long fromSequence, long toSequence) {
+        long sum = 0;
+        for (long sequence = nextSequence(SubjectFilter.ALL, fromSequence, toSequence);
+                sequence != 0;
+                sequence = nextSequence(SubjectFilter.ALL, sequence + 1, toSequence)) {
+            sum += storedSize(sequence);
+        }
+        return sum;
+    }
+
+    /**
+     * The message with which a range from {@code fromSequence} reaches {@code bytes}, or the stream's last sequence when
+     * it holds fewer. Costs as much as {@link #bytesBetween}.
+     */
+    default long rangeEnd(long fromSequence, long bytes) {
+        long left = bytes;
+        for (long sequence = nextSequence(SubjectFilter.ALL, fromSequence);
+                sequence != 0;
+                sequence = nextSequence(SubjectFilter.ALL, sequence + 1)) {
+            left -= storedSize(sequence);
+            if (left <= 0) {
+                return sequence;
+            }
+        }
+        return state().lastSequence();
+    }
+
+    /**
+     * Tells a file store which objects hold its messages; called after opening and after each change. Every message up to
+     * the last archived sequence must be in one. The next checkpoints, whose attachments must contain these ranges, drop
+     * the covered segments.
+     */
+    default void archive(ArchivedRanges ranges) {}
+
+    /**
+     * The message at {@code sequence}, or null when it is not held.
+     *
+     * @throws NotCachedException when it is archived and needs a {@link #prefetch}
+     */
     StoredMessage load(long sequence);
+
+    /** The time of a message, or -1 when it is not held. Never uses the archive. */
+    default long timestampOf(long sequence) {
+        StoredMessage message = load(sequence);
+        return message == null ? -1 : message.timestampNanos();
+    }
+
+    /** Whether a message is held and {@link StoredMessage#isDeleteMarker()}. Never uses the archive. */
+    default boolean isDeleteMarker(long sequence) {
+        StoredMessage message = load(sequence);
+        return message != null && message.isDeleteMarker();
+    }
 
     /**
      * The subject of a message, from the index, so that it is known for a damaged record too. Null when the message is
@@ -216,6 +280,9 @@ public interface StreamStore extends AutoCloseable {
      * Null when {@link #load} would neither wait for the disk nor decompress. Otherwise a task for any thread that reads
      * the message, and those behind it for a reader that goes in order, into a bounded cache. Call {@code load} after
      * the task without asking again: the task never throws, and {@code load} reports what is wrong.
+     *
+     * <p>For an archived message the task is a {@link RemoteRead}. After any task {@code load} may still throw
+     * {@link NotCachedException}; the caller then asks again.
      */
     default Runnable prefetch(long sequence) {
         return null;
@@ -252,6 +319,19 @@ public interface StreamStore extends AutoCloseable {
      * room until the answer is closed.
      */
     FrozenMessages freeze();
+
+    /**
+     * The same for a range of a file store, both ends included. Archived messages are read from their objects. The state
+     * has the range's ends, messages and bytes only.
+     */
+    default FrozenMessages freeze(long fromSequence, long toSequence) {
+        throw new UnsupportedOperationException("only a file store freezes a range");
+    }
+
+    /** Whether a result of {@link #freeze()} is open. It may read any object that the stream had at that time. */
+    default boolean isFrozen() {
+        return false;
+    }
 
     /**
      * Whether segments are compressed on disk from now on, once they are full and in a checkpoint; what is there already
