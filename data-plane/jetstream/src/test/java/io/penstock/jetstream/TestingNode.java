@@ -19,6 +19,12 @@ import io.penstock.jetstream.group.GroupName;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.storage.StorageMetrics;
+import io.penstock.storage.StoreFactory;
+import io.penstock.storage.archive.TestingObjects;
+import io.penstock.storage.disk.TestingDisk;
+import io.penstock.storage.store.StoreDirectory;
+import io.penstock.storage.store.StoreOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -27,6 +33,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 
 /** A node with one account in the test's own thread and virtual time, that can crash and come back. */
@@ -90,13 +97,48 @@ final class TestingNode {
     HostedGroup engine;
 
     private int inbox;
+    private final List<StoreDirectory> directories = new ArrayList<>();
+
+    /** The object store and the disk; null before {@link #withArchive}. */
+    TestingObjects objects;
+
+    TestingDisk disk;
+    long cacheBytes = 16 << 20;
+
+    /** Before {@link #start}: gives the node an archive, and real file stores with small segments. */
+    TestingNode withArchive() {
+        objects = new TestingObjects();
+        disk = new TestingDisk();
+        return this;
+    }
+
+    private StoreFactory storesOf(int solo) {
+        if (disk == null) {
+            return solos.get(solo).stores();
+        }
+        StoreOptions small = TestingMembers.SMALL.withArchive(options.archive());
+        directories.add(StoreDirectory.open(disk, Path.of("/js/" + solo), small, new StorageMetrics()));
+        return directories.getLast();
+    }
+
+    /** Lets time pass, with a checkpoint each second. */
+    void runWithCheckpoints(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            loop.advance(TestingMembers.SECOND);
+            checkpoint();
+        }
+    }
 
     TestingNode start() {
+        directories.clear();
+        if (objects != null) {
+            options = options.toBuilder().archive(objects.archive(cacheBytes)).build();
+        }
         hosts = loops.hosts(options, 1, false);
         hosts.catalog(new StandaloneCatalog(hosts));
         for (int i = 0; i < solos.size(); i++) {
             Solo solo = solos.get(i);
-            hosts.all().get(i).open(GroupName.solo(i), solo.log(), solo.stores(), known(solo.parts()));
+            hosts.all().get(i).open(GroupName.solo(i), solo.log(), storesOf(i), known(solo.parts()));
         }
         engine = groups().getFirst();
         groups().forEach(HostedGroup::start);
@@ -141,6 +183,9 @@ final class TestingNode {
 
     /** Loses everything that is neither in the log nor in a checkpoint, then starts again. */
     void crash() {
+        if (disk != null) {
+            disk = disk.powerLoss(new Random(loop.now()));
+        }
         // The old process is gone: its subscriptions with it.
         groups().forEach(group -> ((GroupApplier) group.context()).roleChanged(ReplicatedLog.Role.STOPPED, "", 0));
         hosts.control().stop();
@@ -151,6 +196,13 @@ final class TestingNode {
     /** Writes checkpoints of what changed and lets the log forget what they contain. */
     void checkpoint() {
         solos.forEach(solo -> checkpoint(solo.log(), solo.parts()));
+        for (StoreDirectory directory : directories) {
+            try {
+                directory.syncDirectories();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
     }
 
     private static void checkpoint(TestingLog log, Set<Checkpointed> parts) {

@@ -24,11 +24,12 @@ import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StorageMetrics;
+import io.penstock.storage.archive.TestingObjects;
 import io.penstock.storage.disk.TestingDisk;
 import io.penstock.storage.store.CopyThrottle;
 import io.penstock.storage.store.StoreDirectory;
-import io.penstock.storage.store.StoreTransfer;
 import io.penstock.storage.store.StoreTransfer.Purpose;
+import io.penstock.storage.store.StoreTransfer;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -74,7 +75,7 @@ final class TestingNodes {
         Node(String name) {
             this.name = name;
             JetStreamOptions options =
-                    JetStreamOptions.builder(Path.of("unused"), name).build();
+                    JetStreamOptions.builder(Path.of("unused"), name).archive(misdirected.getOrDefault(name, objects).archive(16 << 20)).build();
             hosts = new TestingLoops(cluster.loop(name), cluster.seed()).hosts(options, name.hashCode(), true);
             for (GroupHost host : hosts.all()) {
                 views.add(new TestingView(TestingNodes.this, name, host));
@@ -117,7 +118,7 @@ final class TestingNodes {
         Part(Node node, int loop, String group, String logName, List<String> voters) {
             GroupHost host = node.hosts.all().get(loop);
             DamagedStreams damage = new DamagedStreams(metrics);
-            stores = StoreDirectory.open(disks.get(node.name), Path.of("/js", group), TestingMembers.SMALL, damage);
+            stores = StoreDirectory.open(disks.get(node.name), Path.of("/js", group), TestingMembers.SMALL.withArchive(host.options().archive()), damage);
             GroupSnapshots snapshots = new GroupSnapshots(stores.transfer(), CopyThrottle.unlimited());
             stores.chunkManifestsWhen(() -> true);
             log = cluster.engine(node.name).open(logName, host.loop(), voters, snapshots);
@@ -281,6 +282,13 @@ final class TestingNodes {
     final TestingRouter router = new TestingRouter();
     final InternalClient client = router.client("outside");
     final StorageMetrics metrics = new StorageMetrics();
+
+    /** The object store that all nodes share. */
+    final TestingObjects objects = new TestingObjects();
+
+    /** Nodes that use another object store from their next start. */
+    final Map<String, TestingObjects> misdirected = new TreeMap<>();
+
     final Map<String, TestingDisk> disks = new TreeMap<>();
     final Map<String, Node> nodes = new TreeMap<>();
     final TestingAssignments assignments = new TestingAssignments();
@@ -352,6 +360,14 @@ final class TestingNodes {
     }
 
     // --- state ----------------------------------------------------------------------------------------------------
+
+    /** Lets time pass, with a checkpoint on each node each second. */
+    void runWithCheckpoints(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            nodes.values().forEach(Node::checkpoint);
+            cluster.run(SECOND);
+        }
+    }
 
     Node leader() {
         String name = cluster.leader(GROUP);

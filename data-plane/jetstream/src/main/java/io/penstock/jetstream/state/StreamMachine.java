@@ -225,7 +225,7 @@ public final class StreamMachine implements Checkpointed {
 
     /** The bytes of the held messages that are in objects. Equal on all replicas; constant time. */
     public long archivedBytes() {
-        return 0;
+        return store.archivedBytes();
     }
 
     public LostSequences lost() {
