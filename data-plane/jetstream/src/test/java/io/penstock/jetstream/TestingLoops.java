@@ -9,6 +9,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.Executor;
 
 /**
  * The loops of one node in virtual time: the control loop, then three group loops. Each has a queue of its own, and a seed
@@ -22,12 +23,16 @@ final class TestingLoops {
     private final List<Loop> loops = new ArrayList<>();
     private final List<Loop> ready = new ArrayList<>();
 
+    /** Runs requests to the object store. A test replaces it to delay them. */
+    Executor remote;
+
     /** The loop whose task runs; null in the test's own code. */
     private Loop running;
 
     /** @param base runs the tasks and keeps the time */
     TestingLoops(GroupLoop base, long seed) {
         this.base = base;
+        this.remote = base;
         this.random = new Random(seed);
         for (int i = 0; i <= GROUP_LOOPS; i++) {
             loops.add(new Loop());
@@ -41,7 +46,7 @@ final class TestingLoops {
     /** Hosts on these loops. Background work runs as a task of its own. */
     GroupHosts hosts(JetStreamOptions options, long seed, boolean clustered) {
         Sessions sessions = new Sessions();
-        return new GroupHosts(loops, options, new Random(seed), clustered, base, () -> new JsApi(options, sessions));
+        return new GroupHosts(loops, options, new Random(seed), clustered, base, task -> remote.execute(task), () -> new JsApi(options, sessions));
     }
 
     /** A loop runs nothing for so long, as if one task took that time. The control loop has index 0. */

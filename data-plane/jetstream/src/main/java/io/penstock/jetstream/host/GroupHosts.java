@@ -9,6 +9,7 @@ import io.penstock.jetstream.account.Census;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.loop.LoopContext;
+import io.penstock.jetstream.loop.RemoteLanes;
 import io.penstock.jetstream.quota.Count;
 import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.jetstream.repair.RepairCounts;
@@ -44,6 +45,7 @@ public final class GroupHosts {
     /**
      * @param loops the control loop, then the group loops; they share one steady clock
      * @param pool runs work that waits for the disk
+     * @param remote runs work that waits for the object store
      * @param api makes the handler of one loop
      */
     public GroupHosts(
@@ -52,14 +54,16 @@ public final class GroupHosts {
             Random random,
             boolean clustered,
             Executor pool,
+            Executor remote,
             Supplier<ApiHandler> api) {
         this.accounts = new Accounts(options);
         this.groups = new GroupRegistry(options.serverName(), new SoloGroups(clustered ? () -> {} : this::serveAlone));
         this.census = new LoopCensus(this);
+        RemoteLanes lanes = new RemoteLanes(remote);
         for (GroupLoop loop : loops) {
             Random own = new Random(random.nextLong());
             hosts.add(
-                    new GroupHost(this, new LoopContext(hosts.size(), loop, options, own, clustered, pool), api.get()));
+                    new GroupHost(this, new LoopContext(hosts.size(), loop, options, own, clustered, pool, lanes), api.get()));
         }
     }
 

@@ -20,6 +20,7 @@ public final class LoopContext {
     private final Random random;
     private final boolean clustered;
     private final Executor pool;
+    private final RemoteLanes remote;
     private final FairScheduler scheduler;
     private final List<Runnable> turnEnds = new ArrayList<>();
     private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
@@ -32,13 +33,14 @@ public final class LoopContext {
      * @param pool runs work that waits for the disk; shared by all loops
      */
     public LoopContext(
-            int index, GroupLoop loop, JetStreamOptions options, Random random, boolean clustered, Executor pool) {
+            int index, GroupLoop loop, JetStreamOptions options, Random random, boolean clustered, Executor pool, RemoteLanes remote) {
         this.index = index;
         this.loop = loop;
         this.options = options;
         this.random = random;
         this.clustered = clustered;
         this.pool = pool;
+        this.remote = remote;
         this.scheduler = new FairScheduler(loop);
     }
 
@@ -97,7 +99,20 @@ public final class LoopContext {
      * @param done gets the result, or what {@code work} threw
      */
     public <T> void background(Supplier<T> work, BiConsumer<T, RuntimeException> done) {
-        pool.execute(() -> {
+        run(pool, work, done);
+    }
+
+    /** As {@link #background}, on a thread of its own, for work that waits for the object store. */
+    public <T> void remote(Supplier<T> work, BiConsumer<T, RuntimeException> done) {
+        run(remote.threads(), work, done);
+    }
+
+    RemoteLanes remoteLanes() {
+        return remote;
+    }
+
+    private <T> void run(Executor executor, Supplier<T> work, BiConsumer<T, RuntimeException> done) {
+        executor.execute(() -> {
             try {
                 T result = work.get();
                 loop.execute(() -> done.accept(result, null));

@@ -22,6 +22,9 @@ public final class NodeLoops implements AutoCloseable {
             POOL_THREADS,
             Thread.ofPlatform().name("jetstream-read-", 1).daemon().factory());
 
+    private final ExecutorService remote = Executors.newThreadPerTaskExecutor(
+            Thread.ofVirtual().name("jetstream-archive-", 1).factory());
+
     /** @param groupLoops how many there are beside the control loop */
     public NodeLoops(int groupLoops, LatencyRecorder turns) {
         for (int i = 0; i <= groupLoops; i++) {
@@ -35,9 +38,18 @@ public final class NodeLoops implements AutoCloseable {
     }
 
     public Executor pool() {
+        return untilStopped(pool);
+    }
+
+    /** Runs work that waits for the object store. */
+    public Executor remote() {
+        return untilStopped(remote);
+    }
+
+    private static Executor untilStopped(Executor executor) {
         return task -> {
             try {
-                pool.execute(task);
+                executor.execute(task);
             } catch (RejectedExecutionException stopped) {
                 // The node has stopped, and no loop is left to take the result.
             }
@@ -48,6 +60,7 @@ public final class NodeLoops implements AutoCloseable {
     public void close() {
         // An interrupt would close the file that a task is reading.
         pool.shutdown();
+        remote.shutdown();
         loops.forEach(ThreadedGroupLoop::close);
     }
 }
