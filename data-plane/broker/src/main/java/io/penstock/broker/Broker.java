@@ -1,5 +1,6 @@
 package io.penstock.broker;
 
+import io.penstock.broker.internal.ClusterTraffic;
 import io.penstock.broker.memory.MemoryStats;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.region.RegionView;
@@ -26,6 +27,8 @@ public interface Broker extends AutoCloseable {
 
     /** The other nodes of the cluster; nobody without {@link BrokerOptions#cluster()}. */
     ClusterView cluster();
+
+    ClusterTraffic traffic();
 
     LeafNodes leaves();
 

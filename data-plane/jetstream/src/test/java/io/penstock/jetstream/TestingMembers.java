@@ -80,6 +80,7 @@ final class TestingMembers {
         final String name;
         final Loops host;
         final ClusterNode cluster;
+        final TestingTraffic traffic = new TestingTraffic();
         final TestingLoops loops;
         private final RaftEngine raft;
         private final Map<String, Runnable> checkpoints = new TreeMap<>();
@@ -103,6 +104,7 @@ final class TestingMembers {
                     groupHost -> new Hosted(this, groupHost),
                     raft,
                     nodes.links(name),
+                    traffic,
                     new ClusterSettings(
                             name,
                             "C",

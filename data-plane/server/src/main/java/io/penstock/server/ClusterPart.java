@@ -192,7 +192,8 @@ final class ClusterPart implements ClusterJoin {
                 ClusterSettings.BALANCE_NANOS,
                 ClusterSettings.MAX_GROUPS_LED,
                 options.jetStream().replaceAfter().toNanos());
-        node = new ClusterNode(hosts, groups, raft, links, settings, disk, directory.resolve("cluster"), writer);
+        node = new ClusterNode(
+                hosts, groups, raft, links, broker.traffic(), settings, disk, directory.resolve("cluster"), writer);
         return node;
     }
 

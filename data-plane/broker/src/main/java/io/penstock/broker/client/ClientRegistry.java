@@ -10,6 +10,7 @@ import io.penstock.broker.ConnectionType;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.context.EventListeners;
 import io.penstock.broker.context.NodeState;
+import io.penstock.broker.context.PublishHolds;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.ratelimit.RateLimit;
 import io.penstock.broker.transport.ErrorText;
@@ -179,5 +180,9 @@ public final class ClientRegistry {
 
     public List<ConnectionSnapshot> closed() {
         return closed.all();
+    }
+
+    PublishHolds holds() {
+        return node.holds();
     }
 }

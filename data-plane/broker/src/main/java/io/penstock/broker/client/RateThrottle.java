@@ -26,7 +26,7 @@ public final class RateThrottle {
     private final AccountConnection connection;
     private final ClientRegistry clients;
     private final ParsedMessage parser;
-    private final Consumer<byte[]> publisher;
+    private final PublishGate gate;
 
     private Account account;
 
@@ -49,11 +49,12 @@ public final class RateThrottle {
         this.connection = connection;
         this.clients = clients;
         this.parser = parser;
-        this.publisher = publisher;
+        this.gate = new PublishGate(connection, clients.holds(), parser, publisher);
     }
 
     /** Counts an authenticated connect and delays it if need be. Returns false after closing a refused connection. */
     public boolean admitConnect(Account to, RateLimits ofUser) {
+        gate.bind(to.name());
         if (connection.identity().management()) {
             return true;
         }
@@ -99,7 +100,7 @@ public final class RateThrottle {
                 return;
             }
         }
-        publisher.accept(bytes);
+        gate.publish(bytes);
     }
 
     /** Counts the current message again if a mapping made it one of a costlier kind; the next operation then waits. */
@@ -143,18 +144,19 @@ public final class RateThrottle {
         timer = null;
         held = null;
         if (message != null) {
-            connection.inBurst(() -> publisher.accept(message));
+            connection.inBurst(() -> gate.publish(message));
         }
         ended.resume();
     }
 
     public int heldBytes() {
-        return held == null ? 0 : held.length;
+        return held == null ? gate.heldBytes() : held.length;
     }
 
     /** The connection ends or leaves its account. */
     public void close() {
         closeLimiter();
+        gate.close();
         account = null;
         held = null;
         if (timer != null) {

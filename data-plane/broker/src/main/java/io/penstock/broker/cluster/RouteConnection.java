@@ -50,6 +50,7 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
     final Mesh mesh;
     final RouteSession session;
     final RouteFeed feed;
+    final RoutePings pings = new RoutePings();
     final RemoteInterest interest;
     /** Whether this node dialled. */
     final boolean solicited;
@@ -153,9 +154,23 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
 
     @Override
     public void sending(byte[] bytes) {
+        if (session.isOpen()) {
+            pings.sending(bytes);
+        }
         if (trace != null) {
             trace.sent(bytes);
         }
+    }
+
+    /** Completes when the other node has processed all interest and messages so far, or the route closes. On the loop. */
+    CompletableFuture<Void> roundTrip() {
+        if (!isReadyForPing()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        CompletableFuture<Void> answered = pings.next();
+        feed.drain();
+        session.probe();
+        return answered;
     }
 
     ClusterOptions options() {
@@ -331,6 +346,7 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
     public void stopped(ClosedReason reason) {
         session.stop(reason);
         interest.clear();
+        pings.close();
         LOG.info("{}:{} - rid:{} - Router connection closed: {}", host, port, id, reason.text());
         ended.complete(null);
     }

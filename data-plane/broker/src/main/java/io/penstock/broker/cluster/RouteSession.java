@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RouteSession implements RouteSink {
     private static final Logger LOG = LoggerFactory.getLogger(RouteSession.class);
-    private static final byte[] PING = "PING\r\n".getBytes(StandardCharsets.US_ASCII);
+    static final byte[] PING = "PING\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] PONG = "PONG\r\n".getBytes(StandardCharsets.US_ASCII);
 
     /** How far the route has come. */
@@ -328,6 +328,7 @@ final class RouteSession implements RouteSink {
         }
         if (stage == Stage.OPEN) {
             route.keepAlive().answered();
+            route.pings.pong();
         } else if (dial != null && stage == Stage.GREETING && route.remote() != null) {
             stage = Stage.JUDGED;
             judging = route.pauseInput();

@@ -14,6 +14,7 @@ public final class NodeState {
     private final AtomicLong ids = new AtomicLong();
 
     private final NodeMemory memory;
+    private final PublishHolds holds = new PublishHolds();
 
     private volatile BrokerOptions options;
     private volatile ServerIdentity identity;
@@ -33,6 +34,10 @@ public final class NodeState {
 
     public NodeMemory memory() {
         return memory;
+    }
+
+    public PublishHolds holds() {
+        return holds;
     }
 
     public BrokerOptions options() {

@@ -23,10 +23,12 @@ import io.penstock.broker.client.ClientRegistry;
 import io.penstock.broker.client.ServerInfo;
 import io.penstock.broker.cluster.ClusterContext;
 import io.penstock.broker.cluster.Mesh;
+import io.penstock.broker.cluster.MeshTraffic;
 import io.penstock.broker.cluster.NoCluster;
 import io.penstock.broker.context.EventListeners;
 import io.penstock.broker.context.NodeState;
 import io.penstock.broker.gateway.Gateways;
+import io.penstock.broker.internal.ClusterTraffic;
 import io.penstock.broker.leafnode.LeafContext;
 import io.penstock.broker.leafnode.Leaves;
 import io.penstock.broker.leafnode.OpenLinks;
@@ -168,6 +170,11 @@ final class BrokerNode implements Broker {
     @Override
     public ClusterView cluster() {
         return mesh == null ? new NoCluster(node.describe()) : mesh;
+    }
+
+    @Override
+    public ClusterTraffic traffic() {
+        return mesh == null ? ClusterTraffic.NONE : new MeshTraffic(mesh);
     }
 
     @Override

@@ -7,7 +7,9 @@ import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.MessageOrigin;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -60,6 +62,39 @@ class RoutesTest {
                     .isEqualTo("MSG plain.x 7 reply.here 5\r\nhello\r\n"
                             + "HMSG plain.x 7 18 20\r\nNATS/1.0\r\nA: b\r\n\r\nhi\r\n");
         }
+    }
+
+    @Test
+    void heldMessagesFollowASubscriberToAnotherNodeInOrder() throws Exception {
+        String large = "x".repeat(70_000);
+        CompletableFuture<Void> held = new CompletableFuture<>();
+        CompletableFuture<Void> moved = new CompletableFuture<>();
+        try (RawClient before = nodes.get(1).connect("a");
+                RawClient after = nodes.get(2).connect("a");
+                RawClient publisher = nodes.get(0).connect("a")) {
+            before.exchange("SUB moving.* 1\r\n");
+            flushRoutes(1);
+            nodes.get(0).broker().traffic().hold((_, subject) -> subject.equals("moving.b") && held.complete(null), moved);
+            publisher.publish("moving.a", "1");
+            publisher.publish("moving.b", large);
+            publisher.publish("moving.a", "3");
+            held.get(60, TimeUnit.SECONDS);
+            flushRoutes(0);
+            assertThat(before.until("MSG moving.a 1 1\r\n1\r\n")).isEmpty();
+
+            before.exchange("UNSUB 1\r\n");
+            flushRoutes(1);
+            assertThat(plain(nodes.get(0), "moving.*")).isZero();
+            after.exchange("SUB moving.* 1\r\n");
+            flushRoutes(2);
+            moved.complete(null);
+
+            assertThat(after.until("MSG moving.a 1 1\r\n3\r\n")).isEqualTo("MSG moving.b 1 70000\r\n" + large + "\r\n");
+        }
+    }
+
+    private static void flushRoutes(int node) throws Exception {
+        nodes.get(node).broker().traffic().flushRoutes().toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
     @Test

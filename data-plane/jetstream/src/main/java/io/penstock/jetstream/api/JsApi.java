@@ -252,7 +252,7 @@ public final class JsApi implements ApiHandler {
 
     /** What an account without JetStream is answered on a subject of the API; null when that is no request. Any thread. */
     public static byte[] notEnabled(String subject) {
-        String type = ResponseTypes.of(subject.split("\\.", -1));
+        String type = ResponseTypes.of(subject);
         return type.equals("system_response") ? null : Responder.error(type, JsError.NOT_ENABLED_FOR_ACCOUNT.of());
     }
 }

@@ -81,7 +81,7 @@ public final class LeaderTransfers {
     private void transfer(String name, String node) {
         LocalGroup group = groups.get(name);
         if (group != null && group.log().role() == Role.LEADER) {
-            group.change(log -> log.transferLeadership(node), loop, failure -> {
+            group.change(log -> groups.transfer(log, node), loop, failure -> {
                 if (failure != null) {
                     LOG.info("group {}: the leader transfer to {} failed: {}", name, node, failure.getMessage());
                 }

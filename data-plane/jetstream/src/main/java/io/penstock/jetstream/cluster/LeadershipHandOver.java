@@ -59,7 +59,7 @@ public final class LeadershipHandOver {
             if (group.log().role() == Role.LEADER && !group.successors().isEmpty()) {
                 Runnable transferred = transfers.part();
                 group.change(
-                        log -> log.transferLeadership(""),
+                        log -> groups.transfer(log, ""),
                         control,
                         failure -> control.schedule(failure == null ? LINGER_NANOS : 0, transferred));
             }

@@ -96,7 +96,7 @@ public final class ReplicaChanges {
             change(
                     group,
                     "transferring leadership from this removed node to " + next,
-                    log -> log.transferLeadership(next));
+                    log -> groups.transfer(log, next));
         }
     }
 
@@ -113,7 +113,7 @@ public final class ReplicaChanges {
             case ReplicaReconciler.Step.Remove(String node) ->
                 change(group, "removing replica " + node, log -> log.removeReplica(node));
             case ReplicaReconciler.Step.HandOver(String node) ->
-                change(group, "transferring leadership to " + node, log -> log.transferLeadership(node));
+                change(group, "transferring leadership to " + node, log -> groups.transfer(log, node));
             case ReplicaReconciler.Step.Clear(String node) ->
                 rpc.tell(machine.leader(), new PeerRequest.Cleared(group.name(), node));
         }

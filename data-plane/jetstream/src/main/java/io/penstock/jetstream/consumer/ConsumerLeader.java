@@ -11,6 +11,7 @@ import io.penstock.jetstream.consumer.context.Dispatcher;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.consumer.deadletter.DeadLetterWork;
 import io.penstock.jetstream.consumer.delivery.Delivery;
+import io.penstock.jetstream.consumer.delivery.WithdrawnPull;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.jetstream.state.header.Headers;
@@ -19,6 +20,7 @@ import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.PriorityGroupState;
 import io.penstock.protocol.jetstream.ReplayPolicy;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -274,6 +276,10 @@ public final class ConsumerLeader {
         } else if (reply != null) {
             acks.afterAll(() -> progress.confirm(reply));
         }
+    }
+
+    void withdrawPulls(List<WithdrawnPull> into) {
+        delivery.withdrawPulls(into);
     }
 
     void pull(String reply, byte[] body) {

@@ -7,6 +7,7 @@ import io.penstock.jetstream.consumer.ack.AckSubject;
 import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ConsumerGroup;
+import io.penstock.jetstream.consumer.delivery.WithdrawnPull;
 import io.penstock.jetstream.state.StreamEvents;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
@@ -108,6 +109,11 @@ public final class LedConsumers implements StreamEvents {
     /** Puts all progress into the log now. */
     public void logProgress() {
         active.forEach(ConsumerLeader::logProgress);
+    }
+
+    /** Removes the waiting pull requests that the next leader can serve. */
+    public void withdrawPulls(List<WithdrawnPull> into) {
+        active.forEach(leader -> leader.withdrawPulls(into));
     }
 
     private void subscribe() {

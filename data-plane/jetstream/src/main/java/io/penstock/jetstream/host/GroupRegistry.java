@@ -24,6 +24,8 @@ public final class GroupRegistry implements PeerRequests {
     private final ConcurrentSkipListMap<String, HostedGroup> replicated = new ConcurrentSkipListMap<>();
     private volatile Transport transport = (node, request) -> PeerQuestion.failed("has no way to node " + node);
 
+    private volatile ClientHolds holds = ClientHolds.NONE;
+
     GroupRegistry(String self, SoloGroups solo) {
         this.self = self;
         this.solo = solo;
@@ -72,6 +74,14 @@ public final class GroupRegistry implements PeerRequests {
     public ReplicatedLog localLog(String group) {
         HostedGroup replica = replicated.get(group);
         return replica == null ? null : replica.log();
+    }
+
+    public void holdClientsWith(ClientHolds cluster) {
+        holds = cluster;
+    }
+
+    ClientHolds holds() {
+        return holds;
     }
 
     /** Sets how other nodes are asked. */

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.host;
 
+import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.ReplicatedLog;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.CheckpointParts;
@@ -44,6 +45,7 @@ public final class HostedGroup {
     private final StoreFactory stores;
     private final CheckpointParts parts;
     private final RepairCounts counts;
+    private final GroupRegistry registry;
 
     /** Null for a replicated group. */
     private final SoloGroups solo;
@@ -51,8 +53,11 @@ public final class HostedGroup {
     /** Whether the disk was searched for what an earlier process left and the log does not know. */
     private boolean swept;
 
+    /** The end of the last planned transfer. */
+    private CompletableFuture<Void> transfer = CompletableFuture.completedFuture(null);
+
     HostedGroup(GroupName name, GroupServices services, ReplicatedLog log, StoreFactory stores, CheckpointParts parts) {
-        GroupRegistry registry = services.groups();
+        this.registry = services.groups();
         this.stores = stores;
         this.parts = parts;
         this.counts = services.repairCounts();
@@ -186,6 +191,24 @@ public final class HostedGroup {
         if (leading()) {
             leaders.endTurn();
         }
+    }
+
+    /** As {@link RaftGroup#transferLeadership}, while the group's clients wait. Begins after any transfer in progress. */
+    public CompletionStage<Void> transferLeadership(String successor) {
+        if (!transfer.isDone()) {
+            return transfer.exceptionally(_ -> null).thenCompose(_ -> transferLeadership(successor));
+        }
+        RaftGroup raft = (RaftGroup) log();
+        if (!leading()) {
+            return raft.transferLeadership(successor);
+        }
+        transfer = new PlannedTransfer(this, raft, registry.holds(), successor).start();
+        return transfer;
+    }
+
+    /** Runs this on the loop once {@link #leadsAllStreams} holds, or after a second. Any thread. */
+    public void awaitLeading(Runnable then) {
+        applier.loop().execute(() -> PlannedTransfer.await(applier.loop(), this::leadsAllStreams, then));
     }
 
     /** Whether nothing waits for the log. */

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.node;
 
+import io.penstock.broker.internal.ClusterTraffic;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.RaftEngine;
@@ -9,6 +10,7 @@ import io.penstock.consensus.link.PeerLinks;
 import io.penstock.jetstream.api.cluster.MetadataStreams;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.ClusterCensus;
+import io.penstock.jetstream.cluster.ClusterHolds;
 import io.penstock.jetstream.cluster.ClusterReports;
 import io.penstock.jetstream.cluster.Controller;
 import io.penstock.jetstream.cluster.GroupOpener;
@@ -95,6 +97,7 @@ public final class ClusterNode implements ClusterMember {
             Function<GroupHost, GroupHosting> groups,
             RaftEngine raft,
             PeerLinks links,
+            ClusterTraffic traffic,
             ClusterSettings settings,
             Disk disk,
             Path directory,
@@ -128,6 +131,7 @@ public final class ClusterNode implements ClusterMember {
         control.join(parts.assignments().view(control));
         hosts.all().forEach(host -> host.join(parts.assignments().view(host)));
         hosts.catalog(api.catalog());
+        hosts.groups().holdClientsWith(new ClusterHolds(hosts, machine, rpc, traffic));
         hosts.census(new ClusterCensus(hosts, machine, rpc, parts.usage()));
         hosts.accounts().elsewhere(parts.usage()::elsewhere);
         hosts.groups().reach((node, request) -> links.request(node, STREAMS, request, STREAMS_TIMEOUT));

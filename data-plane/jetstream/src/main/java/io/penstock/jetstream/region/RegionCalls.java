@@ -262,7 +262,7 @@ final class RegionCalls {
         if (away == null || ApiSubjects.asksForMessages(request.subject)) {
             client.noResponders(asked, request.reply);
         } else {
-            String type = ResponseTypes.of(request.subject.split("\\.", -1));
+            String type = ResponseTypes.of(request.subject);
             client.publish(request.reply, null, Headers.NONE, Responder.error(type, unreachable(away)));
         }
     }

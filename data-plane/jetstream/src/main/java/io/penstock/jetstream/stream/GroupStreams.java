@@ -3,6 +3,7 @@ package io.penstock.jetstream.stream;
 import io.penstock.jetstream.consumer.context.ColdReads;
 import io.penstock.jetstream.consumer.context.ConsumerGroup;
 import io.penstock.jetstream.group.GroupApplier;
+import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.state.StreamMachine;
 import java.util.ArrayList;
 import java.util.List;
@@ -141,13 +142,16 @@ public final class GroupStreams {
      * leader knows it.
      */
     public void settle(Runnable then) {
-        settle(SETTLINGS, then);
-    }
-
-    private void settle(int times, Runnable then) {
         if (group.leading()) {
             consumers.dispatcher().pause();
         }
+        // A publish that waits for quota has not been proposed yet.
+        Countdown published = new Countdown(() -> settle(SETTLINGS, then));
+        led().stream().filter(stream -> stream.waiting() > 0).forEach(stream -> stream.afterPending(published.part()));
+        published.start();
+    }
+
+    private void settle(int times, Runnable then) {
         if (times == 0 || !group.leading() || (consumers.progress().isEmpty() && group.idle())) {
             then.run();
         } else {

@@ -179,7 +179,7 @@ public final class RequestTakeover {
         if (ApiSubjects.onlyReads(call.subject()) || now - call.heard() <= MAX_CHANGE_AGE_NANOS) {
             run(call.heardAt(now));
         } else if (call.account().client() != null) {
-            Responder.error(call, ResponseTypes.of(call.subject().split("\\.", -1)), JsError.CLUSTER_NOT_AVAIL.of());
+            Responder.error(call, ResponseTypes.of(call.subject()), JsError.CLUSTER_NOT_AVAIL.of());
         }
     }
 

@@ -21,6 +21,11 @@ public final class ResponseTypes {
     private ResponseTypes() {}
 
     /** The type an answer to this subject carries. */
+    public static String of(String subject) {
+        return of(subject.split("\\.", -1));
+    }
+
+    /** As {@link #of(String)}, for a subject's tokens. */
     public static String of(String[] tokens) {
         String area = tokens[2];
         String verb = tokens.length > 3 ? tokens[3] : "";

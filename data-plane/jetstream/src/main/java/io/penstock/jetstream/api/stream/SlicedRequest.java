@@ -29,7 +29,7 @@ final class SlicedRequest {
 
         /** Answers after a step threw, or after the stream went away. */
         default void failed(ApiCall call, RuntimeException cause) {
-            Responder.failed(call, ResponseTypes.of(call.subject().split("\\.", -1)), cause);
+            Responder.failed(call, ResponseTypes.of(call.subject()), cause);
         }
 
         /** Releases what the work holds, whatever its outcome. */

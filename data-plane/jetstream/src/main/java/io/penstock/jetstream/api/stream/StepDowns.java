@@ -28,17 +28,11 @@ public final class StepDowns {
         if (term.equals(ending.put(raft.name(), term))) {
             return overtaken();
         }
-        CompletableFuture<Void> settled = new CompletableFuture<>();
-        var _ = group.context()
-                .loop()
-                .schedule(
-                        Math.max(0, LEAST_TERM_NANOS - group.context().ledNanos()),
-                        () -> group.leaders().settle(() -> settled.complete(null)));
-        return settled.thenCompose(nothing -> term == raft.term() ? raft.transferLeadership(successor) : overtaken())
-                .whenComplete((done, failure) -> {
-                    ending.remove(raft.name(), term);
-                    group.leaders().resume();
-                });
+        CompletableFuture<Void> due = new CompletableFuture<>();
+        long wait = Math.max(0, LEAST_TERM_NANOS - group.context().ledNanos());
+        var _ = group.context().loop().schedule(wait, () -> due.complete(null));
+        return due.thenCompose(nothing -> term == raft.term() ? group.transferLeadership(successor) : overtaken())
+                .whenComplete((done, failure) -> ending.remove(raft.name(), term));
     }
 
     private static CompletionStage<Void> overtaken() {

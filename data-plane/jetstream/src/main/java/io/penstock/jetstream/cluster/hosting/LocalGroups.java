@@ -1,6 +1,7 @@
 package io.penstock.jetstream.cluster.hosting;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.RaftGroup;
 import io.penstock.jetstream.assignment.GroupAssignment;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -109,6 +111,12 @@ public final class LocalGroups {
     public LocalGroup get(String name) {
         Open group = open.get(name);
         return group == null ? null : group.replica();
+    }
+
+    /** Transfers a placement group or the metadata; on the log's loop. */
+    public CompletionStage<Void> transfer(RaftGroup log, String successor) {
+        Open group = open.get(log.name());
+        return group == null ? log.transferLeadership(successor) : group.group().transferLeadership(successor);
     }
 
     /** The open replicas, by name. */

@@ -25,6 +25,7 @@ public sealed interface PeerRequest<R> {
                     Cleared,
                     Moved,
                     Transfer,
+                    Release,
                     NodeStatus,
                     StatusUpdate,
                     FullStatusWanted,
@@ -77,6 +78,17 @@ public sealed interface PeerRequest<R> {
 
     /** Asks a group's leader to transfer leadership to a node. */
     record Transfer(String group, String node) implements Notice {}
+
+    /** Asks the receiver to hold its clients' messages to a group; answered once the earlier ones have arrived. */
+    record Hold(String group) implements PeerRequest<Empty> {}
+
+    /** Ends the sender's {@link Hold}. */
+    record Release(String group) implements Notice {}
+
+    /** Asks a group's new leader to answer once all nodes know its subscriptions. */
+    record Serving(String group) implements PeerRequest<ServingReply> {}
+
+    record ServingReply(boolean serving) {}
 
     // --- streams --------------------------------------------------------------------------------------------------
 

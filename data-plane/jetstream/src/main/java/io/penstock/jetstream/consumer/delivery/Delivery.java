@@ -17,6 +17,7 @@ import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.ReplayPolicy;
 import io.penstock.storage.StoredMessage;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -366,6 +367,13 @@ public final class Delivery {
         return undelivered.advance(live(), Allowance.ofRequest())
                 ? numPending() + live().pending().queued()
                 : Long.MAX_VALUE;
+    }
+
+    public void withdrawPulls(List<WithdrawnPull> into) {
+        // Messages in the outlet count as sent, and may yet be given up.
+        if (pulls != null && outlet.memoryBytes() == 0) {
+            pulls.withdraw("$JS.API.CONSUMER.MSG.NEXT." + subjectNames, into);
+        }
     }
 
     public boolean answerFlowControl(String subject) {

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.consumer.delivery;
 
+import io.penstock.broker.Management;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
@@ -10,6 +11,7 @@ import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.PriorityPolicy;
 import io.penstock.protocol.jetstream.PullRequest;
+import java.util.List;
 import java.util.function.LongSupplier;
 
 /**
@@ -335,6 +337,24 @@ final class PullQueue {
     /** When somebody last asked, by the steady clock; {@link Long#MIN_VALUE} when nobody has. */
     long lastActive() {
         return lastActive;
+    }
+
+    /** Removes the requests that can be sent again on this subject. */
+    void withdraw(String subject, List<WithdrawnPull> into) {
+        waiting.removeIf(waiter -> {
+            if (!canResend(waiter)) {
+                return false;
+            }
+            lastActive = loop.steady();
+            return into.add(new WithdrawnPull(account, subject, waiter));
+        });
+    }
+
+    /** A pin ends with its leader, JSON must name a priority group, and tenants must not see the control plane's requests. */
+    private boolean canResend(PullWaiter waiter) {
+        return waiter.pinId().isEmpty()
+                && (progress.live().config().priorityPolicy() == null || !waiter.group().isEmpty())
+                && !waiter.reply().startsWith(Management.INBOX_PREFIX);
     }
 
     /** Tells every request that it will not be served, and why. */

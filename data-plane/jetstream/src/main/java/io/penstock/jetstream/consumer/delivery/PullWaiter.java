@@ -117,6 +117,14 @@ final class PullWaiter {
         heartbeatSent(now);
     }
 
+    /** A request for what this one has yet to get. */
+    PullRequest remainder(long now) {
+        long nanos = expires == 0 || (noWait && delivered > 0) ? 0 : Math.max(1, expires - now);
+        long beat = Math.min(heartbeat, nanos / 2);
+        return new PullRequest(
+                nanos, left, (int) bytesLeft, noWait, beat, group, minPending, minAckPending, pinId, priority);
+    }
+
     boolean done() {
         return left <= 0;
     }

@@ -1,0 +1,66 @@
+package io.penstock.broker.client;
+
+import io.penstock.broker.context.PublishHolds;
+import io.penstock.broker.internal.ReadPause;
+import io.penstock.protocol.ParsedMessage;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+
+/** Keeps a message whose subject is in {@link PublishHolds}, and pauses its connection meanwhile. On the connection's loop. */
+final class PublishGate {
+    private final AccountConnection connection;
+    private final PublishHolds holds;
+    private final ParsedMessage parser;
+    private final Consumer<byte[]> publisher;
+    private String account = "";
+
+    /** The message that waits, which the parser still describes; else null. */
+    private byte[] held;
+
+    PublishGate(AccountConnection connection, PublishHolds holds, ParsedMessage parser, Consumer<byte[]> publisher) {
+        this.connection = connection;
+        this.holds = holds;
+        this.parser = parser;
+        this.publisher = publisher;
+    }
+
+    void bind(String accountName) {
+        account = accountName;
+    }
+
+    void publish(byte[] bytes) {
+        if (!holds.any() || !hold(bytes)) {
+            publisher.accept(bytes);
+        }
+    }
+
+    private boolean hold(byte[] bytes) {
+        String subject = new String(bytes, parser.subjectOffset(), parser.subjectLength(), StandardCharsets.ISO_8859_1);
+        CompletionStage<Void> ended = holds.find(account, subject);
+        if (ended == null) {
+            return false;
+        }
+        held = parser.keepMessage(bytes);
+        ReadPause pause = connection.pauseInput();
+        var _ = ended.thenRunAsync(() -> release(pause), connection.lane.loop);
+        return true;
+    }
+
+    private void release(ReadPause pause) {
+        byte[] message = held;
+        held = null;
+        if (message != null) {
+            connection.inBurst(() -> publish(message));
+        }
+        pause.resume();
+    }
+
+    int heldBytes() {
+        return held == null ? 0 : held.length;
+    }
+
+    void close() {
+        held = null;
+    }
+}

@@ -1,0 +1,30 @@
+package io.penstock.broker.cluster;
+
+import io.penstock.broker.internal.ClusterTraffic;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
+import java.util.stream.Stream;
+
+/** The {@link ClusterTraffic} of a node with routes. */
+public record MeshTraffic(Mesh mesh) implements ClusterTraffic {
+    @Override
+    public void hold(BiPredicate<String, String> matches, CompletionStage<Void> until) {
+        mesh.context().node().holds().add(matches, until);
+    }
+
+    /** Each event loop first ends its turn, which hands that turn's messages to the routes. */
+    @Override
+    public CompletionStage<Void> flushRoutes() {
+        return all(mesh.context().lanes().loops().stream().map(lane -> CompletableFuture.runAsync(() -> {}, lane.loop)))
+                .thenCompose(_ -> all(mesh.connections().stream().map(MeshTraffic::roundTrip)));
+    }
+
+    private static CompletableFuture<Void> roundTrip(RouteConnection route) {
+        return CompletableFuture.completedFuture(route).thenComposeAsync(RouteConnection::roundTrip, route.lane.loop);
+    }
+
+    private static CompletableFuture<Void> all(Stream<CompletableFuture<Void>> parts) {
+        return CompletableFuture.allOf(parts.toArray(CompletableFuture<?>[]::new));
+    }
+}

@@ -1,0 +1,148 @@
+package io.penstock.jetstream.cluster;
+
+import io.penstock.broker.internal.ClusterTraffic;
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.rpc.PeerRequest;
+import io.penstock.jetstream.cluster.rpc.PeerRpc;
+import io.penstock.jetstream.host.ApiSubjects;
+import io.penstock.jetstream.host.ClientHolds;
+import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.protocol.Subjects;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Holds clients' messages on the nodes where they enter the cluster. Each is routed once, to one leader, so none is stored
+ * twice or out of order. Owned by the control loop.
+ */
+public final class ClusterHolds implements ClientHolds {
+    /** Ends a hold whose leader has failed; below the default timeout of most clients. */
+    private static final long MAX_HOLD_NANOS = 4_000_000_000L;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final String API = "$JS.API.";
+
+    private record Key(String leader, String group) {}
+
+    private final GroupHosts hosts;
+    private final MetaMachine machine;
+    private final PeerRpc rpc;
+    private final ClusterTraffic traffic;
+    private final GroupLoop loop;
+    private final String domainApi;
+    private final Map<Key, CompletableFuture<Void>> holds = new HashMap<>();
+
+    public ClusterHolds(GroupHosts hosts, MetaMachine machine, PeerRpc rpc, ClusterTraffic traffic) {
+        this.hosts = hosts;
+        this.machine = machine;
+        this.rpc = rpc;
+        this.traffic = traffic;
+        this.loop = hosts.control().loop();
+        this.domainApi = "$JS." + hosts.control().options().domain() + ".API.";
+        rpc.onRequest(PeerRequest.Hold.class, (peer, request, reply) -> {
+            begin(new Key(peer, request.group()));
+            flushRoutes(() -> reply.accept(new PeerRequest.Empty()));
+        });
+        rpc.onNotice(PeerRequest.Release.class, (peer, notice) -> end(new Key(peer, notice.group())));
+        rpc.onRequest(PeerRequest.Serving.class, (peer, request, reply) -> serving(request.group(), reply));
+    }
+
+    @Override
+    public void hold(String group, Runnable drained) {
+        PeerRequest.Hold request = new PeerRequest.Hold(group);
+        loop.execute(() -> rpc.askAll(receivers(request), request, TIMEOUT, _ -> drained.run()));
+    }
+
+    /** The flush here tells the other nodes that this one has unsubscribed. */
+    @Override
+    public void awaitServing(String group, String leader, Consumer<Boolean> done) {
+        CompletableFuture<Void> flushed = new CompletableFuture<>();
+        flushRoutes(() -> flushed.complete(null));
+        loop.execute(() -> rpc.ask(leader, new PeerRequest.Serving(group), TIMEOUT.multipliedBy(2), (reply, _) -> {
+            var _ = flushed.thenRun(() -> done.accept(reply != null && reply.serving()));
+        }));
+    }
+
+    @Override
+    public void release(String group) {
+        PeerRequest.Release notice = new PeerRequest.Release(group);
+        loop.execute(() -> receivers(notice).forEach(node -> rpc.tell(node, notice)));
+    }
+
+    private List<String> receivers(PeerRequest<?> request) {
+        return Stream.concat(rpc.linked().stream(), Stream.of(hosts.control().options().serverName()))
+                .filter(node -> rpc.supports(node, request))
+                .toList();
+    }
+
+    private void begin(Key key) {
+        CompletableFuture<Void> ended = new CompletableFuture<>();
+        traffic.hold((account, subject) -> isFor(key.group(), account, subject), ended);
+        end(key);
+        holds.put(key, ended);
+        GroupLoop.Timer timeout = loop.schedule(MAX_HOLD_NANOS, () -> end(key));
+        var _ = ended.thenRun(timeout::cancel);
+    }
+
+    private void end(Key key) {
+        CompletableFuture<Void> ended = holds.remove(key);
+        if (ended != null) {
+            ended.complete(null);
+        }
+    }
+
+    private void serving(String name, Consumer<PeerRequest.ServingReply> reply) {
+        HostedGroup group = hosts.groups().replica(name);
+        if (group == null) {
+            reply.accept(new PeerRequest.ServingReply(false));
+            return;
+        }
+        group.awaitLeading(() -> {
+            boolean serving = group.leadsAllStreams();
+            flushRoutes(() -> reply.accept(new PeerRequest.ServingReply(serving)));
+        });
+    }
+
+    /** Any thread; {@code then} runs on the control loop. */
+    private void flushRoutes(Runnable then) {
+        CompletableFuture<Void> flushed = new CompletableFuture<>();
+        var _ = flushed.thenRun(() -> loop.execute(then));
+        loop.schedule(TIMEOUT.toNanos(), () -> flushed.complete(null));
+        var _ = traffic.flushRoutes().thenRun(() -> flushed.complete(null));
+    }
+
+    /** On event loops. */
+    private boolean isFor(String group, String account, String subject) {
+        String name = streamOf(account, withoutDomain(subject));
+        StreamAssignment stream = name == null ? null : machine.state().stream(account, name);
+        return stream != null && stream.group().equals(group);
+    }
+
+    private String withoutDomain(String subject) {
+        if (!subject.startsWith(domainApi)) {
+            return subject;
+        }
+        String rest = subject.substring(domainApi.length());
+        return rest.startsWith("$") ? rest : API + rest;
+    }
+
+    /** The stream whose leader takes this subject, or null. Any replica answers a direct get. */
+    private String streamOf(String account, String subject) {
+        if (subject.startsWith(API)) {
+            return subject.startsWith("DIRECT.", API.length()) ? null : ApiSubjects.leaderOf(subject);
+        }
+        if (subject.startsWith("$JS.ACK.") || subject.startsWith("$JS.FC.")) {
+            return Subjects.toUtf8(subject.split("\\.", 4)[2]);
+        }
+        // Looking up a wildcard could visit all subjects of the account.
+        return Subjects.isValidLiteral(subject) ? machine.overlapping(account, Subjects.toUtf8(subject), null) : null;
+    }
+}

@@ -1,0 +1,30 @@
+package io.penstock.jetstream.consumer.delivery;
+
+import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.state.header.Headers;
+import io.penstock.protocol.jetstream.JetStreamJson;
+
+/** A pull request that was taken out of its queue for a leader transfer. Owned by the loop. */
+public final class WithdrawnPull {
+    private final AccountContext account;
+    private final String subject;
+    private final PullWaiter waiter;
+
+    WithdrawnPull(AccountContext account, String subject, PullWaiter waiter) {
+        this.account = account;
+        this.subject = subject;
+        this.waiter = waiter;
+    }
+
+    /** Sends the rest of the request to the present leader. */
+    public void resend() {
+        long now = account.loopContext().loop().steady();
+        if (!account.send(subject, waiter.reply(), Headers.NONE, JetStreamJson.write(waiter.remainder(now)))) {
+            refuse();
+        }
+    }
+
+    public void refuse() {
+        account.send(waiter.reply(), null, Headers.status("409 Leadership Change", ""), Headers.NONE);
+    }
+}

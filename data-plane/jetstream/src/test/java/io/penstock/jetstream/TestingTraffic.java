@@ -1,0 +1,40 @@
+package io.penstock.jetstream;
+
+import io.penstock.broker.context.PublishHolds;
+import io.penstock.broker.internal.ClusterTraffic;
+import java.util.ArrayDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiPredicate;
+
+/** One client connection of account A on a simulated node, which pauses for holds as a real one does. */
+final class TestingTraffic implements ClusterTraffic {
+    private record Publish(String subject, Runnable route) {}
+
+    final PublishHolds holds = new PublishHolds();
+    private final ArrayDeque<Publish> input = new ArrayDeque<>();
+
+    /** What {@link #flushRoutes} answers. */
+    CompletableFuture<Void> flushed = CompletableFuture.completedFuture(null);
+
+    @Override
+    public void hold(BiPredicate<String, String> matches, CompletionStage<Void> until) {
+        holds.add(matches, until);
+    }
+
+    @Override
+    public CompletionStage<Void> flushRoutes() {
+        return flushed;
+    }
+
+    void publish(String subject, Runnable route) {
+        input.add(new Publish(subject, route));
+    }
+
+    /** Routes the input up to the first message that is held. */
+    void read() {
+        while (!input.isEmpty() && holds.find("A", input.element().subject) == null) {
+            input.remove().route.run();
+        }
+    }
+}
