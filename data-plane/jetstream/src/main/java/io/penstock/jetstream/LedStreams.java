@@ -39,8 +39,9 @@ final class LedStreams {
         for (StreamLeader stream : streams.subList(first, end)) {
             if (counts(stream)) {
                 StreamMachine machine = stream.machine();
-                long bytes = machine.store().bytes() * machine.config().numReplicas();
-                measured.add(new LedStream(stream, stream.account().name(), bytes, now));
+                long archived = machine.archivedBytes();
+                long bytes = (machine.store().bytes() - archived) * machine.config().numReplicas();
+                measured.add(new LedStream(stream, stream.account().name(), bytes, archived, now));
             }
         }
         if (end == streams.size()) {

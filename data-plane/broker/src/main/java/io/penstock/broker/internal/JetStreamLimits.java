@@ -12,6 +12,7 @@ import java.util.Map;
  * @param pooled whether bytes, reservations and consumers count as one sum over all streams and nodes
  * @param restriction what the operator forbids the account
  * @param regions where the account may store
+ * @param archiveBytes the most that all streams may have in object storage, whatever their tier and replicas
  */
 public record JetStreamLimits(
         long memoryBytes,
@@ -28,7 +29,8 @@ public record JetStreamLimits(
         boolean managed,
         boolean pooled,
         Restriction restriction,
-        OpenRegions regions) {
+        OpenRegions regions,
+        long archiveBytes) {
 
     /** Without a minimum of replicas, and not managed. */
     public JetStreamLimits(
@@ -57,7 +59,8 @@ public record JetStreamLimits(
                 false,
                 false,
                 Restriction.NONE,
-                OpenRegions.ALL);
+                OpenRegions.ALL,
+                -1);
     }
 
     /** With one replica by default. */
@@ -86,16 +89,20 @@ public record JetStreamLimits(
 
     /** These limits with the settings that the control plane gives an account. */
     public JetStreamLimits withPolicy(int newMinReplicas, boolean newManaged) {
-        return with(newMinReplicas, newManaged, pooled, restriction, regions);
+        return with(newMinReplicas, newManaged, pooled, restriction, regions, archiveBytes);
     }
 
     /** These limits with the settings that follow from a tenant's plan. */
     public JetStreamLimits withPlan(boolean newPooled, Restriction newRestriction) {
-        return with(minReplicas, managed, newPooled, newRestriction, regions);
+        return with(minReplicas, managed, newPooled, newRestriction, regions, archiveBytes);
     }
 
     public JetStreamLimits withRegions(OpenRegions newRegions) {
-        return with(minReplicas, managed, pooled, restriction, newRegions);
+        return with(minReplicas, managed, pooled, restriction, newRegions, archiveBytes);
+    }
+
+    public JetStreamLimits withArchive(long newArchiveBytes) {
+        return with(minReplicas, managed, pooled, restriction, regions, newArchiveBytes);
     }
 
     private JetStreamLimits with(
@@ -103,7 +110,8 @@ public record JetStreamLimits(
             boolean newManaged,
             boolean newPooled,
             Restriction newRestriction,
-            OpenRegions newRegions) {
+            OpenRegions newRegions,
+            long newArchiveBytes) {
         return new JetStreamLimits(
                 memoryBytes,
                 storageBytes,
@@ -119,6 +127,7 @@ public record JetStreamLimits(
                 newManaged,
                 newPooled,
                 newRestriction,
-                newRegions);
+                newRegions,
+                newArchiveBytes);
     }
 }

@@ -48,6 +48,7 @@ final class ClaimsToAccount {
     private static final Pattern MIN_REPLICAS = Pattern.compile("penstock\\.min_replicas:([1-5])");
 
     private static final String POOLED = "penstock.pooled_limits";
+    private static final String ARCHIVE_BYTES = "penstock.archive_bytes:";
 
     private ClaimsToAccount() {}
 
@@ -90,7 +91,23 @@ final class ClaimsToAccount {
         return jetStream(limits.jetStream(), tiers, replicas(claims, DEFAULT_REPLICAS))
                 .withPolicy(replicas(claims, MIN_REPLICAS), isManaged(claims))
                 .withPlan(claims.tags().contains(POOLED), Restriction.of(claims.tags()))
-                .withRegions(OpenRegions.of(claims.tags()));
+                .withRegions(OpenRegions.of(claims.tags()))
+                .withArchive(archiveBytes(claims.tags()));
+    }
+
+    /** An account under a plan has no archive until a tag gives it one. An unreadable tag gives none. */
+    static long archiveBytes(List<String> tags) {
+        for (String tag : tags) {
+            if (tag.startsWith(ARCHIVE_BYTES)) {
+                try {
+                    long bytes = Long.parseLong(tag.substring(ARCHIVE_BYTES.length()));
+                    return bytes < -1 ? 0 : bytes;
+                } catch (NumberFormatException e) {
+                    return 0;
+                }
+            }
+        }
+        return tags.contains(POOLED) ? 0 : -1;
     }
 
     /** Claims have no field for it, and other servers and tools pass a tag on untouched. */

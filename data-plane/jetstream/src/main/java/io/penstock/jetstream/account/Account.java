@@ -88,7 +88,8 @@ public final class Account {
                 directory.reserved(StorageType.MEMORY),
                 directory.reserved(StorageType.FILE),
                 directory.size(),
-                ledger.consumers());
+                ledger.consumers(),
+                ledger.archived());
     }
 
     /** Counts a request of the API. */

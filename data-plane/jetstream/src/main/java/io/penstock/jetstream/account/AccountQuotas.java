@@ -113,7 +113,7 @@ public final class AccountQuotas {
             StreamConfig before, StreamConfig config, Consumer<Hold> granted, Consumer<ApiError> refused) {
         Hold hold = new Hold();
         JetStreamLimits now = limits.get();
-        if (config.numReplicas() == before.numReplicas() && config.maxBytes() <= before.maxBytes()) {
+        if (config.numReplicas() == before.numReplicas() && config.reservedBytes() <= before.reservedBytes()) {
             granted.accept(hold);
             return;
         }
@@ -135,7 +135,7 @@ public final class AccountQuotas {
         }
         counter.count(key, false, count -> {
             long amount = count.streams().getOrDefault(config.name(), 0L);
-            boolean trimmed = key.resource() != QuotaKey.Resource.CONSUMERS && config.maxBytes() > 0;
+            boolean trimmed = key.resource() != QuotaKey.Resource.CONSUMERS && config.reservedBytes() > 0;
             take(
                     hold,
                     config,

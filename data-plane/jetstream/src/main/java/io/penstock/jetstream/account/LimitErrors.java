@@ -4,6 +4,7 @@ import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -24,7 +25,22 @@ public final class LimitErrors {
             "stored messages and reserved max_bytes fill the account's limit (see nats account info); delete messages"
                     + RAISE);
 
+    private static final ApiError UPLOADS_STALLED = explain(
+            JsError.STORAGE_RESOURCES_EXCEEDED,
+            "uploads to the archive have stalled and the stream holds twice its " + ArchivePolicy.LOCAL_BYTES_KEY
+                    + "; try again later, or raise that value");
+
+    private static final ApiError ARCHIVE_FULL = explain(
+            JsError.STORAGE_RESOURCES_EXCEEDED,
+            "the account's archive_bytes limit is reached and the stream holds twice its "
+                    + ArchivePolicy.LOCAL_BYTES_KEY + "; delete messages" + RAISE);
+
     private LimitErrors() {}
+
+    /** The refusal of a publish to a stream with too many unarchived bytes. */
+    public static ApiError unarchived(boolean archiveFull) {
+        return archiveFull ? ARCHIVE_FULL : UPLOADS_STALLED;
+    }
 
     /** The refusal of a publish. */
     public static ApiError full(JetStreamLimits limits) {
@@ -59,7 +75,7 @@ public final class LimitErrors {
                 + (needed > 1 ? size(needed, RoundingMode.UP) : "room") + ", and at most "
                 + size(left, RoundingMode.DOWN)
                 + " of the account's " + size(key.limit(limits), RoundingMode.HALF_UP)
-                + " is left; " + (stream.maxBytes() > 0 ? "lower max_bytes, " : "") + "shrink another stream" + RAISE;
+                + " is left; " + (stream.reservedBytes() > 0 ? "lower max_bytes, " : "") + "shrink another stream" + RAISE;
         if (perReplica && stream.numReplicas() == limits.minReplicas()) {
             text += ". Streams of this account get at least " + limits.minReplicas()
                     + " replicas unless their metadata has " + MetadataFlag.SINGLE_REPLICA.key() + "=true";

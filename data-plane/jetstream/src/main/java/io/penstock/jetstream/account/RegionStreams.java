@@ -40,7 +40,7 @@ final class RegionStreams {
     }
 
     private void count(StreamConfig config, int sign) {
-        Total one = new Total(sign, BigInteger.valueOf(sign * Math.max(0, config.maxBytes())));
+        Total one = new Total(sign, BigInteger.valueOf(sign * config.reservedBytes()));
         totals.merge(new Kind(config.numReplicas(), config.storage()), one, Total::plus);
     }
 
@@ -81,6 +81,7 @@ final class RegionStreams {
             }
         }
         Resources.Usage stored = reported.getOrDefault(tier, Resources.Usage.NONE);
-        return new Resources.Usage(stored.memory(), stored.storage(), memory, storage, streams, stored.consumers());
+        return new Resources.Usage(
+                stored.memory(), stored.storage(), memory, storage, streams, stored.consumers(), stored.archived());
     }
 }

@@ -1,7 +1,9 @@
 package io.penstock.jetstream.account;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StorageType;
@@ -14,11 +16,23 @@ public final class Resources {
      *
      * @param reservedMemory sum of max_bytes of memory streams
      * @param reservedStorage sum of max_bytes of file streams
+     * @param archived bytes in object storage, counted once
      */
     public record Usage(
-            long memory, long storage, long reservedMemory, long reservedStorage, int streams, int consumers) {
+            long memory,
+            long storage,
+            long reservedMemory,
+            long reservedStorage,
+            int streams,
+            int consumers,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) long archived) {
         /** Nothing. */
         public static final Usage NONE = new Usage(0, 0, 0, 0, 0, 0);
+
+        /** With nothing archived. */
+        public Usage(long memory, long storage, long reservedMemory, long reservedStorage, int streams, int consumers) {
+            this(memory, storage, reservedMemory, reservedStorage, streams, consumers, 0);
+        }
 
         public Usage plus(Usage other) {
             return new Usage(
@@ -27,7 +41,8 @@ public final class Resources {
                     reservedMemory + other.reservedMemory,
                     reservedStorage + other.reservedStorage,
                     streams + other.streams,
-                    consumers + other.consumers);
+                    consumers + other.consumers,
+                    archived + other.archived);
         }
     }
 
@@ -56,16 +71,43 @@ public final class Resources {
         JetStreamOptions options = account.loopContext().options();
         account.loopContext().settle();
         long used = used(account, config);
-        long needed = bytes * times(account, config);
+        long local = restoredLocally(account, config, bytes);
+        long needed = local * times(account, config);
         long accountMax = memory ? limits.memoryBytes() : limits.storageBytes();
         long all = account.node().storedBytes(memory);
         long serverMax = memory ? options.maxMemory() : options.maxStorage();
         if (accountMax >= 0 && used + needed > accountMax) {
             throw new JsException(LimitErrors.bytes(account.limits(), config, needed, accountMax - used));
         }
-        if (serverMax >= 0 && all + bytes > serverMax) {
+        if (serverMax >= 0 && all + local > serverMax) {
             throw (memory ? JsError.MEMORY_RESOURCES_EXCEEDED : JsError.STORAGE_RESOURCES_EXCEEDED).raise();
         }
+    }
+
+    /** How many of a restored stream's bytes need local room: its allowance, or what the archive has no room for. */
+    public static long restoredLocally(AccountContext account, StreamConfig config, long bytes) {
+        long allowance = ArchivePolicy.of(config).whileArriving().localBytes();
+        return allowance == 0 ? bytes : Math.max(Math.min(bytes, allowance), bytes - archiveRoom(account));
+    }
+
+    /** Whether the account has reached its archive limit, so that no new upload may start. */
+    public static boolean archiveFull(AccountContext account) {
+        return archiveRoom(account) == 0;
+    }
+
+    /** How many more bytes the account may archive, by the last reports of other nodes and regions. */
+    public static long archiveRoom(AccountContext account) {
+        long limit = account.limits() == null ? 0 : account.limits().archiveBytes();
+        if (limit < 0) {
+            return Long.MAX_VALUE;
+        }
+        long used = archivedInRegion(account) + account.remote().usage(0).archived();
+        return Math.max(0, limit - used);
+    }
+
+    public static long archivedInRegion(AccountContext account) {
+        return account.shared().ledger().archived()
+                + account.node().elsewhere().of(account.name(), 0).archived();
     }
 
     /** How often a byte of a stream counts: without tiers each replica does. */

@@ -11,6 +11,7 @@ public final class StorageLedger {
 
     private final AtomicLong waitingMemory = new AtomicLong();
     private final AtomicLong waitingStorage = new AtomicLong();
+    private final AtomicLong archived = new AtomicLong();
     private final AtomicInteger consumers = new AtomicInteger();
 
     /** By number of replicas. */
@@ -23,6 +24,16 @@ public final class StorageLedger {
         if (bytes != 0) {
             of(type).addAndGet(Math.min(replicas, MOST_REPLICAS), bytes);
         }
+    }
+
+    public void addArchived(long bytes) {
+        if (bytes != 0) {
+            archived.addAndGet(bytes);
+        }
+    }
+
+    long archived() {
+        return archived.get();
     }
 
     public void addConsumers(int count) {

@@ -61,7 +61,7 @@ public final class StreamDirectory {
     }
 
     private synchronized void count(Entry entry, int sign) {
-        long reserved = sign * Math.max(0, entry.config().maxBytes());
+        long reserved = sign * entry.config().reservedBytes();
         size += sign;
         if (entry.config().mirror() != null && entry.config().mirrorDirect()) {
             countMirror(entry.config(), sign > 0);

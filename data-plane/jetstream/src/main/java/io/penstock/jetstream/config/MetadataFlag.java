@@ -41,6 +41,11 @@ public enum MetadataFlag {
 
     /** {@code asked} with the value that {@code existing} has for this flag, unless it has one of its own. */
     public StreamConfig inherit(StreamConfig existing, StreamConfig asked) {
+        return inherit(key, existing, asked);
+    }
+
+    /** The same for any key of the metadata. */
+    public static StreamConfig inherit(String key, StreamConfig existing, StreamConfig asked) {
         String value = existing.metadata().get(key);
         if (value == null || asked.metadata().containsKey(key)) {
             return asked;

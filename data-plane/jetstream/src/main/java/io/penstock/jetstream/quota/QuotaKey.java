@@ -58,7 +58,7 @@ public record QuotaKey(Resource resource, int tier) {
 
     /** What a stream counts for when one replica of it has so many bytes or consumers. */
     public long count(StreamConfig stream, long amount) {
-        return weigh(stream, resource == Resource.CONSUMERS ? amount : Math.max(amount, stream.maxBytes()));
+        return weigh(stream, resource == Resource.CONSUMERS ? amount : Math.max(amount, stream.reservedBytes()));
     }
 
     /** What so many more bytes or consumers of a stream count for. */

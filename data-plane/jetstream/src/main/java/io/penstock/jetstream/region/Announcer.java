@@ -168,6 +168,9 @@ final class Announcer implements OwnStreams.Watcher {
                     byTier.put(tier, usage(account.context(), tier));
                 }
             }
+            // The archive has no tiers.
+            long archived = Resources.archivedInRegion(account.context());
+            byTier.merge(0, new Resources.Usage(0, 0, 0, 0, 0, 0, archived), Resources.Usage::plus);
             byTier.values().removeIf(Resources.Usage.NONE::equals);
         }
         put(new Change(Change.Kind.USAGE, account.name(), "", null, byTier.isEmpty() ? null : byTier));
@@ -177,6 +180,7 @@ final class Announcer implements OwnStreams.Watcher {
         return !limits.tiers().isEmpty()
                 || limits.memoryBytes() > 0
                 || limits.storageBytes() > 0
+                || limits.archiveBytes() > 0
                 || limits.consumers() > 0;
     }
 

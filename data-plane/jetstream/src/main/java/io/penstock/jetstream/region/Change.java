@@ -3,6 +3,7 @@ package io.penstock.jetstream.region;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.config.Promotion;
+import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamSource;
 import java.util.Map;
@@ -45,8 +46,12 @@ record Change(Kind kind, String account, String name, StreamConfig config, Map<I
         if (config == null) {
             return this;
         }
-        StreamConfig bare =
-                config.toBuilder().description("").metadata(Map.of()).build();
+        // Without its metadata, an archived stream's max_bytes would count as a reservation.
+        StreamConfig bare = config.toBuilder()
+                .description("")
+                .metadata(Map.of())
+                .maxBytes(ArchivePolicy.of(config).enabled() ? -1 : config.maxBytes())
+                .build();
         return new Change(kind, account, name, Promotion.of(config).setIn(bare), null);
     }
 

@@ -106,6 +106,9 @@ final class MergedAnswers {
                 }
                 for (ObjectNode part : parts.values()) {
                     add(sum, part, SUMMED);
+                    if (part.has(Views.ARCHIVED_BYTES)) {
+                        add(sum, part, List.of(Views.ARCHIVED_BYTES));
+                    }
                     add(sum.path("api"), part.path("api"), List.of("total", "errors"));
                     sum.path("tiers")
                             .properties()

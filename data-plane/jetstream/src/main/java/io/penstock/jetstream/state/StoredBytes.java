@@ -76,7 +76,7 @@ public final class StoredBytes {
                 entry.changed = false;
                 StreamMachine stream = entry.stream;
                 // A restore asks for all its room again and again, so its own bytes must not count yet.
-                count(entry, stream.isHidden() ? 0 : stream.store().bytes(), stream.memoryBytes());
+                count(entry, stream.isHidden() ? 0 : stream.store().localBytes(), stream.memoryBytes());
             }
         }
         changed.clear();

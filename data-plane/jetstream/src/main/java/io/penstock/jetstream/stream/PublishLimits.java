@@ -34,6 +34,9 @@ final class PublishLimits {
         if (verdict == StreamQuota.Verdict.REFUSED) {
             return LimitErrors.full(account.limits());
         }
+        if (verdict == StreamQuota.Verdict.UNARCHIVED) {
+            return LimitErrors.unarchived(Resources.archiveFull(account));
+        }
         StreamConfig config = stream.config();
         JetStreamLimits limits = Resources.limits(account, config.numReplicas());
         if (limits == null && account.limits() != null && account.limits().pooled()) {

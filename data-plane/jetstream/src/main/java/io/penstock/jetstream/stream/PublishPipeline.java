@@ -223,6 +223,7 @@ final class PublishPipeline {
 
     void reconfigured() {
         writer.replies().reconfigured();
+        quota.reconfigured();
         if (!writer.machine().config().allowBatched()) {
             fastBatches.clear();
         }

@@ -3,11 +3,13 @@ package io.penstock.jetstream.stream;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.quota.Quota;
 import io.penstock.jetstream.quota.QuotaKey;
+import io.penstock.jetstream.stream.usage.ArchivePacer;
+import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 
 /**
  * Takes room for a stream's messages from the account's pooled limit. A stream with {@code max_bytes} has taken its room
- * in advance. Owned by the loop.
+ * in advance. Messages of an archived stream pass its {@link ArchivePacer} first. Owned by the loop.
  */
 public final class StreamQuota {
     /** What the pooled limit says to a message. */
@@ -19,7 +21,9 @@ public final class StreamQuota {
         /** The message has its room. */
         GRANTED,
         /** There is no room. */
-        REFUSED
+        REFUSED,
+        /** Too much of the stream waits for an upload. */
+        UNARCHIVED
     }
 
     /** What asks for room. It is run again once it has its verdict. */
@@ -47,8 +51,27 @@ public final class StreamQuota {
 
     private long waitingBytes;
 
+    /** Null unless the stream has had a local allowance under this leader. */
+    private ArchivePacer pacer;
+
+    private long pacedBytes;
+
     StreamQuota(StreamWriter stream) {
         this.stream = stream;
+        ArchivePolicy policy = ArchivePolicy.of(stream.machine().config());
+        if (policy.localBytes() > 0) {
+            pacer = new ArchivePacer(stream.account(), stream.machine(), policy, stream::owned);
+        }
+    }
+
+    void reconfigured() {
+        ArchivePolicy policy = ArchivePolicy.of(stream.machine().config());
+        if (pacer == null && policy.localBytes() > 0) {
+            pacer = new ArchivePacer(stream.account(), stream.machine(), ArchivePolicy.NONE, stream::owned);
+        }
+        if (pacer != null) {
+            pacer.configure(policy);
+        }
     }
 
     /** Whether the message has its verdict. Otherwise it comes to the stream again with one. */
@@ -56,6 +79,23 @@ public final class StreamQuota {
         if (command.verdict() != Verdict.OPEN) {
             return true;
         }
+        if (pacer == null || pacer.admits()) {
+            return takeRoom(command);
+        }
+        pacedBytes += command.cost();
+        pacer.await(admitted -> {
+            pacedBytes -= command.cost();
+            if (!admitted) {
+                command.verdict(Verdict.UNARCHIVED);
+            }
+            if (!admitted || takeRoom(command)) {
+                command.run();
+            }
+        });
+        return false;
+    }
+
+    private boolean takeRoom(Claim command) {
         if (limits != stream.account().limits() || config != stream.machine().config()) {
             configure();
         }
@@ -83,7 +123,7 @@ public final class StreamQuota {
         key = limits == null ? null : QuotaKey.bytes(limits, config);
         boolean needsRoom = key != null
                 && key.limit(limits) >= 0
-                && config.maxBytes() <= 0
+                && config.reservedBytes() == 0
                 && !limits.restriction().blocksGrowth();
         quota = needsRoom ? stream.account().quotas().of(key) : null;
     }
@@ -99,6 +139,6 @@ public final class StreamQuota {
 
     /** Bytes that have their room and are not stored yet. */
     public long arrivingBytes() {
-        return stream.machine().config().maxBytes() > 0 ? 0 : stream.ingest().bytes() - waitingBytes;
+        return stream.machine().config().reservedBytes() > 0 ? 0 : stream.ingest().bytes() - waitingBytes - pacedBytes;
     }
 }

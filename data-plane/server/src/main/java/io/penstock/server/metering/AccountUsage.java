@@ -10,19 +10,21 @@ record AccountUsage(
         long outBytes,
         long outMessages,
         BigInteger storageByteSeconds,
+        BigInteger archiveByteSeconds,
         long connectionSeconds,
         int connections,
         long storedBytes) {
-    static final AccountUsage NONE = of(MeterReading.ZERO, BigInteger.ZERO, 0);
+    static final AccountUsage NONE = of(MeterReading.ZERO, BigInteger.ZERO, BigInteger.ZERO, 0);
 
     /** Fractions of a second are left for a later report. */
-    static AccountUsage of(MeterReading reading, BigInteger storageByteNanos, long storedBytes) {
+    static AccountUsage of(MeterReading reading, BigInteger storageByteNanos, BigInteger archiveByteNanos, long storedBytes) {
         return new AccountUsage(
                 reading.inBytes(),
                 reading.inMessages(),
                 reading.outBytes(),
                 reading.outMessages(),
                 storageByteNanos.divide(BigInteger.valueOf(1_000_000_000)),
+                archiveByteNanos.divide(BigInteger.valueOf(1_000_000_000)),
                 reading.connectionMillis() / 1000,
                 reading.connections(),
                 storedBytes);
@@ -36,6 +38,7 @@ record AccountUsage(
                 outBytes,
                 outMessages,
                 earlier.storageByteSeconds,
+                earlier.archiveByteSeconds,
                 connectionSeconds,
                 connections,
                 storedBytes));

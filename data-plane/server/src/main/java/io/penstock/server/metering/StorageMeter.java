@@ -17,12 +17,13 @@ final class StorageMeter {
      *
      * @param bytes stored now
      * @param byteNanos used since the previous measurement
+     * @param archiveByteNanos the same for object storage
      */
-    record Stored(long bytes, BigInteger byteNanos) {
-        static final Stored NONE = new Stored(0, BigInteger.ZERO);
+    record Stored(long bytes, BigInteger byteNanos, BigInteger archiveByteNanos) {
+        static final Stored NONE = new Stored(0, BigInteger.ZERO, BigInteger.ZERO);
 
         Stored plus(Stored other) {
-            return new Stored(bytes + other.bytes, byteNanos.add(other.byteNanos));
+            return new Stored(bytes + other.bytes, byteNanos.add(other.byteNanos), archiveByteNanos.add(other.archiveByteNanos));
         }
     }
 
@@ -34,12 +35,13 @@ final class StorageMeter {
         Map<String, Stored> accounts = new HashMap<>();
         for (LedStream stream : streams) {
             current.put(stream.leadership(), stream);
-            LedStream before = previous.get(stream.leadership());
-            BigInteger used = before == null
-                    ? BigInteger.ZERO
-                    : BigInteger.valueOf(Math.min(before.bytes(), stream.bytes()))
-                            .multiply(BigInteger.valueOf(stream.nanos() - before.nanos()));
-            accounts.merge(stream.account(), new Stored(stream.bytes(), used), Stored::plus);
+            LedStream before = previous.getOrDefault(stream.leadership(), stream);
+            BigInteger span = BigInteger.valueOf(stream.nanos() - before.nanos());
+            Stored used = new Stored(
+                    stream.bytes(),
+                    span.multiply(BigInteger.valueOf(Math.min(before.bytes(), stream.bytes()))),
+                    span.multiply(BigInteger.valueOf(Math.min(before.archivedBytes(), stream.archivedBytes()))));
+            accounts.merge(stream.account(), used, Stored::plus);
         }
         previous = current;
         return accounts;

@@ -26,6 +26,7 @@ final class UsageBook {
         private final long since;
         private MeterReading reading = MeterReading.ZERO;
         private BigInteger storageByteNanos = BigInteger.ZERO;
+        private BigInteger archiveByteNanos = BigInteger.ZERO;
         private AccountUsage usage = AccountUsage.NONE;
 
         /** Whether the usage changed after the last acknowledgement. */
@@ -47,7 +48,8 @@ final class UsageBook {
         void add(long time, MeterReading growth, Stored stored, boolean due) {
             reading = reading.withoutConnections().plus(growth);
             storageByteNanos = storageByteNanos.add(stored.byteNanos());
-            AccountUsage now = AccountUsage.of(reading, storageByteNanos, stored.bytes());
+            archiveByteNanos = archiveByteNanos.add(stored.archiveByteNanos());
+            AccountUsage now = AccountUsage.of(reading, storageByteNanos, archiveByteNanos, stored.bytes());
             changed |= !now.equals(usage);
             waiting |= changed && (due || !now.onlyStoredSince(usage));
             usage = now;

@@ -43,7 +43,7 @@ record UsageReport(Boot boot, long sequence, long time, List<Line> lines) {
         ArrayNode accounts = report.putArray("accounts");
         for (Line line : lines) {
             AccountUsage usage = line.usage();
-            accounts.addObject()
+            ObjectNode account = accounts.addObject()
                     .put("account", line.account())
                     .put("since", line.since())
                     .put("from", line.from())
@@ -55,6 +55,9 @@ record UsageReport(Boot boot, long sequence, long time, List<Line> lines) {
                     .put("connection_seconds", usage.connectionSeconds())
                     .put("connections", usage.connections())
                     .put("stored_bytes", usage.storedBytes());
+            if (usage.archiveByteSeconds().signum() > 0) {
+                account.put("archive_byte_seconds", usage.archiveByteSeconds());
+            }
         }
         return report.toString().getBytes(StandardCharsets.UTF_8);
     }

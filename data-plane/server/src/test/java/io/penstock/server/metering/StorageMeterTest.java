@@ -13,11 +13,11 @@ class StorageMeterTest {
     private final Object leadership = new Object();
 
     private Stored measure(Object led, long bytes, long nanos) {
-        return meter.advance(List.of(new LedStream(led, "A", bytes, nanos))).get("A");
+        return meter.advance(List.of(new LedStream(led, "A", bytes, 0, nanos))).get("A");
     }
 
     private static Stored stored(long bytes, long byteNanos) {
-        return new Stored(bytes, BigInteger.valueOf(byteNanos));
+        return new Stored(bytes, BigInteger.valueOf(byteNanos), BigInteger.ZERO);
     }
 
     @Test
@@ -47,13 +47,21 @@ class StorageMeterTest {
     void addsUpStreamsBeyondSixtyFourBits() {
         Object other = new Object();
         long tebibyte = 1L << 40;
-        meter.advance(List.of(new LedStream(leadership, "A", tebibyte, 0), new LedStream(other, "A", tebibyte, 0)));
+        meter.advance(List.of(new LedStream(leadership, "A", tebibyte, 0, 0), new LedStream(other, "A", tebibyte, 0, 0)));
 
         Stored sum = meter.advance(List.of(
-                        new LedStream(leadership, "A", tebibyte, 1L << 32),
-                        new LedStream(other, "A", tebibyte, 1L << 32)))
+                        new LedStream(leadership, "A", tebibyte, 0, 1L << 32),
+                        new LedStream(other, "A", tebibyte, 0, 1L << 32)))
                 .get("A");
 
-        assertThat(sum).isEqualTo(new Stored(2 * tebibyte, BigInteger.TWO.pow(73)));
+        assertThat(sum).isEqualTo(new Stored(2 * tebibyte, BigInteger.TWO.pow(73), BigInteger.ZERO));
+    }
+
+    @Test
+    void bytesThatMoveToTheArchiveNeverCountInBothMeters() {
+        meter.advance(List.of(new LedStream(leadership, "A", 900, 100, 0)));
+
+        assertThat(meter.advance(List.of(new LedStream(leadership, "A", 300, 300, 10))))
+                .containsEntry("A", new Stored(300, BigInteger.valueOf(3_000), BigInteger.valueOf(1_000)));
     }
 }

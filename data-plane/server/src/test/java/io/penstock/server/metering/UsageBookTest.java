@@ -30,7 +30,7 @@ class UsageBookTest {
     @Test
     void writesTheFormatThatBillingReads() {
         BigInteger byteNanos = BigInteger.TEN.pow(30);
-        book.add(5_000, Map.of("A", new MeterReading(1, 2, 3, 4, 5_999, 6)), Map.of("A", new Stored(7, byteNanos)));
+        book.add(5_000, Map.of("A", new MeterReading(1, 2, 3, 4, 5_999, 6)), Map.of("A", new Stored(7, byteNanos, BigInteger.ZERO)));
 
         UsageReport report = book.next();
 
@@ -40,6 +40,15 @@ class UsageBookTest {
                 {"v":1,"node":"node-a","boot":"b1","started":1000,"seq":1,"time":5000,"accounts":[{"account":"A",\
                 "since":1000,"from":1000,"in_bytes":2,"in_msgs":1,"out_bytes":4,"out_msgs":3,\
                 "storage_byte_seconds":1000000000000000000000,"connection_seconds":5,"connections":6,"stored_bytes":7}]}""");
+    }
+
+    @Test
+    void anAccountWithNothingButAnArchiveIsReported() {
+        Stored archived = new Stored(0, BigInteger.ZERO, BigInteger.valueOf(1_500_000_000));
+        book.add(5_000, Map.of(), Map.of("A", archived));
+        book.add(5_000 + UsageBook.QUIET_MILLIS, Map.of(), Map.of("A", archived));
+
+        assertThat(book.next().payload()).asString().contains("\"archive_byte_seconds\":3}");
     }
 
     @Test
@@ -59,7 +68,7 @@ class UsageBookTest {
     }
 
     private void store(long time, long bytes) {
-        book.add(time, Map.of(), Map.of("A", new Stored(bytes, BigInteger.valueOf(bytes * 5_000_000_000L))));
+        book.add(time, Map.of(), Map.of("A", new Stored(bytes, BigInteger.valueOf(bytes * 5_000_000_000L), BigInteger.ZERO)));
     }
 
     @Test
@@ -129,7 +138,7 @@ class UsageBookTest {
             book.add(
                     i * 5_000L,
                     Map.of("A", new MeterReading(0, 0, 0, 0, 400, 1)),
-                    Map.of("A", new Stored(1, BigInteger.valueOf(600_000_000))));
+                    Map.of("A", new Stored(1, BigInteger.valueOf(600_000_000), BigInteger.ZERO)));
         }
 
         AccountUsage usage = acknowledge().usage();

@@ -23,6 +23,7 @@ public record ArchivePolicy(Duration after, long localBytes) {
     public static final ArchivePolicy NONE = new ArchivePolicy(null, 0);
 
     private static final int MAX_VALUE_CHARS = 64;
+    private static final long ARRIVING_LOCAL_BYTES = 256L << 20;
 
     /**
      * The policy of an existing stream. It never throws: earlier releases stored any metadata, so settings that would be
@@ -94,6 +95,11 @@ public record ArchivePolicy(Duration after, long localBytes) {
 
     public boolean enabled() {
         return after != null || localBytes > 0;
+    }
+
+    /** The policy during a restore or a move. It always has an allowance, because the stream may not fit on the disk. */
+    public ArchivePolicy whileArriving() {
+        return after != null && localBytes == 0 ? new ArchivePolicy(after, ARRIVING_LOCAL_BYTES) : this;
     }
 
     /** The unarchived bytes at which the stream takes no more messages. */

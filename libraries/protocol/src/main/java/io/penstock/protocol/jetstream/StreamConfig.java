@@ -108,6 +108,11 @@ public record StreamConfig(
         return new Builder();
     }
 
+    /** What one replica reserves of its node and account: {@code max_bytes}, unless most of that is to be archived. */
+    public long reservedBytes() {
+        return maxBytes <= 0 || ArchivePolicy.of(this).enabled() ? 0 : maxBytes;
+    }
+
     /** This configuration with the number of replicas and the placement of another. */
     public StreamConfig placedAs(StreamConfig other) {
         return toBuilder()

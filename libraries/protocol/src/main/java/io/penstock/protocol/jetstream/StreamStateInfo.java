@@ -8,6 +8,9 @@ import java.util.Map;
 
 /**
  * What a stream holds.
+ *
+ * @param localBytes what one replica keeps on its node; null for a stream without an archive
+ * @param archivedBytes the part of {@code bytes} that is in object storage; null for a stream without an archive
  */
 public record StreamStateInfo(
         @JsonProperty("messages") long messages,
@@ -32,10 +35,47 @@ public record StreamStateInfo(
         @JsonProperty("lost") @JsonInclude(JsonInclude.Include.NON_NULL)
         LostMessages lost,
 
-        @JsonProperty("consumer_count") long consumerCount) {
+        @JsonProperty("consumer_count") long consumerCount,
+
+        @JsonProperty("local_bytes") @JsonInclude(JsonInclude.Include.NON_NULL)
+        Long localBytes,
+
+        @JsonProperty("archived_bytes") @JsonInclude(JsonInclude.Include.NON_NULL)
+        Long archivedBytes) {
     /** Absent values become their defaults. */
     public StreamStateInfo {
         deleted = deleted == null ? List.of() : List.copyOf(deleted);
+    }
+
+    /** A stream without an archive. */
+    public StreamStateInfo(
+            long messages,
+            long bytes,
+            long firstSeq,
+            Instant firstTs,
+            long lastSeq,
+            Instant lastTs,
+            long numSubjects,
+            Map<String, Long> subjects,
+            long numDeleted,
+            List<Long> deleted,
+            LostMessages lost,
+            long consumerCount) {
+        this(
+                messages,
+                bytes,
+                firstSeq,
+                firstTs,
+                lastSeq,
+                lastTs,
+                numSubjects,
+                subjects,
+                numDeleted,
+                deleted,
+                lost,
+                consumerCount,
+                null,
+                null);
     }
 
     /** A stream that has lost nothing. */
@@ -68,6 +108,14 @@ public record StreamStateInfo(
 
     /** The same state with these losses; null for none. */
     public StreamStateInfo withLost(LostMessages losses) {
+        return with(losses, localBytes, archivedBytes);
+    }
+
+    public StreamStateInfo withArchive(long local, long archived) {
+        return with(lost, local, archived);
+    }
+
+    private StreamStateInfo with(LostMessages losses, Long local, Long archived) {
         return new StreamStateInfo(
                 messages,
                 bytes,
@@ -80,6 +128,8 @@ public record StreamStateInfo(
                 numDeleted,
                 deleted,
                 losses,
-                consumerCount);
+                consumerCount,
+                local,
+                archived);
     }
 }

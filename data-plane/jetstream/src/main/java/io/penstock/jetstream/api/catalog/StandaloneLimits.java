@@ -32,7 +32,7 @@ final class StandaloneLimits {
     }
 
     private static long reserved(StreamConfig config) {
-        return config == null ? 0 : Math.max(0, config.maxBytes());
+        return config == null ? 0 : config.reservedBytes();
     }
 
     /** Any loop. */
@@ -50,7 +50,7 @@ final class StandaloneLimits {
                 account, config, before, tier -> new Resources.Usage(0, 0, ofOthers, ofOthers, otherStreams, 0));
 
         long most = config.storage() == StorageType.MEMORY ? options.maxMemory() : options.maxStorage();
-        long added = config.maxBytes() > 0 ? config.maxBytes() - reserved(before) : before == null ? 1 : 0;
+        long added = reserved(config) > 0 ? reserved(config) - reserved(before) : before == null ? 1 : 0;
         // More may be stored than the limits of today allow: a change that asks for no more is let through.
         if (added <= 0 || most < 0 || account.context().isMetering()) {
             return;

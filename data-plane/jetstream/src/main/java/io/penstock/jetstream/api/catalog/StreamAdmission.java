@@ -50,11 +50,13 @@ public final class StreamAdmission {
     public static StreamConfig forCreate(
             HostedAccount account, StreamConfig existing, RequestBodies.StreamRequest request) {
         StreamConfig wanted = AccountPolicy.create(account, existing, request.config());
+        ArchiveChecks.check(account, wanted, existing);
         return rules(account, wanted, request.pedantic()).check(wanted);
     }
 
     public static StreamConfig forUpdate(ApiCall call, StreamConfig before, RequestBodies.StreamRequest request) {
         StreamConfig wanted = AccountPolicy.update(call, before, request.config());
+        ArchiveChecks.check(call.account(), wanted, before);
         return rules(call.account(), wanted, request.pedantic()).checkUpdate(before, wanted);
     }
 
@@ -66,6 +68,7 @@ public final class StreamAdmission {
     }
 
     public static StreamConfig forRestore(HostedAccount account, StreamConfig given) {
+        ArchiveChecks.check(account, given, null);
         return rules(account, given, false).check(given);
     }
 
@@ -133,7 +136,7 @@ public final class StreamAdmission {
         }
         boolean memory = config.storage() == StorageType.MEMORY;
         long most = memory ? limits.memoryBytes() : limits.storageBytes();
-        long wanted = config.maxBytes() > 0 ? reservation(config, tiered) : enters ? 1 : 0;
+        long wanted = config.reservedBytes() > 0 ? reservation(config, tiered) : enters ? 1 : 0;
         // An account above a limit that was lowered may still make changes that reserve no more.
         boolean grows = enters || wanted > reservation(before, tiered);
         long left = most - (memory ? reserved.reservedMemory() : reserved.reservedStorage());
@@ -155,6 +158,6 @@ public final class StreamAdmission {
 
     /** The limits of a tier count one replica; without tiers every replica counts. */
     private static long reservation(StreamConfig config, boolean tiered) {
-        return QuotaKey.times(Math.max(0, config.maxBytes()), tiered ? 1 : config.numReplicas());
+        return QuotaKey.times(config.reservedBytes(), tiered ? 1 : config.numReplicas());
     }
 }

@@ -27,6 +27,7 @@ record AccountUsageView(AccountIndex streams, Map<Integer, NodeStatus.Usage> use
         JetStreamLimits limits = account.limits();
         boolean tiered = !limits.tiers().isEmpty();
         ObjectNode node = JetStreamJson.tree(tiered ? totals(limits) : tier(0, Views.limits(limits)));
+        Views.addArchive(node, GroupUsage.weigh(used, 0).archived(), limits);
         String domain = account.host().options().domain();
         if (!domain.isEmpty()) {
             node.put("domain", domain);

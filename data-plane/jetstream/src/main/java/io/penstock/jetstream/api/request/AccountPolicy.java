@@ -5,6 +5,7 @@ import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.config.ReplicaCount;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 
 /** Adjusts a requested stream configuration to the account's settings, before the general rules check it. */
@@ -12,7 +13,7 @@ public final class AccountPolicy {
     private AccountPolicy() {}
 
     /**
-     * For a create or a restore. A repeated create need not name the flags that the control plane has set since.
+     * For a create or a restore. A repeated create need not name the settings that the control plane has set since.
      *
      * @param existing the stream of that name, or null
      */
@@ -23,6 +24,8 @@ public final class AccountPolicy {
             for (MetadataFlag flag : MetadataFlag.values()) {
                 config = flag.inherit(existing, config);
             }
+            config = MetadataFlag.inherit(ArchivePolicy.AFTER_KEY, existing, config);
+            config = MetadataFlag.inherit(ArchivePolicy.LOCAL_BYTES_KEY, existing, config);
         }
         return config;
     }

@@ -14,6 +14,7 @@ import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.AccountLimits;
 import io.penstock.protocol.jetstream.AccountTier;
 import io.penstock.protocol.jetstream.ApiStats;
+import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.ClusterInfo;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -37,6 +38,8 @@ public final class Views {
 
     /** Entries in one answer of a list. */
     public static final int LIST_PAGE = 256;
+
+    public static final String ARCHIVED_BYTES = "archived_bytes";
 
     private Views() {}
 
@@ -116,8 +119,11 @@ public final class Views {
     }
 
     private static StreamStateInfo state(StreamMachine machine, Map<String, Long> subjects, List<Long> deleted) {
-        return state(machine.store().state(), machine.consumerTable().listed(), subjects, deleted)
+        StreamStateInfo state = state(machine.store().state(), machine.consumerTable().listed(), subjects, deleted)
                 .withLost(machine.lost().shown());
+        return machine.archivedBytes() > 0 || ArchivePolicy.of(machine.config()).enabled()
+                ? state.withArchive(machine.store().localBytes(), machine.archivedBytes())
+                : state;
     }
 
     public static StreamStateInfo state(StreamState s, int consumers, Map<String, Long> subjects, List<Long> deleted) {
@@ -143,6 +149,7 @@ public final class Views {
         JetStreamLimits limits = account.limits();
         boolean tiered = !limits.tiers().isEmpty();
         ObjectNode node = JetStreamJson.tree(tier(u, tiered ? zero() : limits(limits)));
+        addArchive(node, u.archived(), limits);
         String domain = account.host().options().domain();
         if (!domain.isEmpty()) {
             node.put("domain", domain);
@@ -163,6 +170,16 @@ public final class Views {
             node.set("tiers", tiers);
         }
         return node;
+    }
+
+    /** An account that has neither an archive nor a limit for one gets only nats-server's fields. */
+    public static void addArchive(ObjectNode accountInfo, long archived, JetStreamLimits limits) {
+        if (archived > 0) {
+            accountInfo.put(ARCHIVED_BYTES, archived);
+        }
+        if (limits.archiveBytes() > 0) {
+            accountInfo.put("max_archived_bytes", limits.archiveBytes());
+        }
     }
 
     private static AccountTier tier(Resources.Usage u, AccountLimits limits) {

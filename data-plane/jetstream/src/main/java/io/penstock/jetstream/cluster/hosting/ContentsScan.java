@@ -61,10 +61,10 @@ final class ContentsScan {
 
     /** What one replica of a stream counts for its account. */
     static NodeStatus.Usage usageOf(StreamMachine stream) {
-        long bytes = stream.store().state().bytes();
+        long bytes = stream.store().localBytes();
         boolean memory = stream.config().storage() == StorageType.MEMORY;
         return new NodeStatus.Usage(
-                memory ? bytes : 0, memory ? 0 : bytes, stream.consumerTable().listed());
+                memory ? bytes : 0, memory ? 0 : bytes, stream.consumerTable().listed(), stream.archivedBytes());
     }
 
     /** Owned by the group's loop. */
@@ -90,7 +90,7 @@ final class ContentsScan {
                 return;
             }
             StreamState state = stream.store().state();
-            long maxBytes = Math.clamp(stream.config().maxBytes(), 0, QuotaKey.MAX_AMOUNT);
+            long maxBytes = Math.min(stream.config().reservedBytes(), QuotaKey.MAX_AMOUNT);
             // As on a node alone, an account without JetStream reserves nothing.
             long reserved = maxBytes == 0
                             || host.hosts()
@@ -101,8 +101,8 @@ final class ContentsScan {
                                     == null
                     ? 0
                     : maxBytes;
-            NodeContents.Bytes bytes =
-                    new NodeContents.Bytes(state.bytes(), reserved, Math.max(maxBytes, state.bytes()));
+            long local = stream.store().localBytes();
+            NodeContents.Bytes bytes = new NodeContents.Bytes(local, reserved, Math.max(maxBytes, local));
             sum = sum.plus(new NodeContents.Totals(
                     stream.isVolatile() ? bytes : NodeContents.Bytes.NONE,
                     stream.isVolatile() ? NodeContents.Bytes.NONE : bytes,

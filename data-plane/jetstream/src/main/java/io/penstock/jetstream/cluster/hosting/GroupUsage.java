@@ -185,7 +185,7 @@ public final class GroupUsage {
                 NodeStatus.Usage usage = entry.getValue();
                 int times = tier == 0 ? entry.getKey() : 1;
                 sum = sum.plus(new Resources.Usage(
-                        usage.memory() * times, usage.storage() * times, 0, 0, 0, usage.consumers()));
+                        usage.memory() * times, usage.storage() * times, 0, 0, 0, usage.consumers(), usage.archived()));
             }
         }
         return sum;

@@ -153,8 +153,9 @@ final class LoopLoad {
             if (stream.isVolatile() || stream.isHidden()) {
                 return;
             }
-            long committed = Math.clamp(stream.config().maxBytes(), state.bytes(), QuotaKey.MAX_AMOUNT);
-            Size own = new Size(state.bytes(), committed, 1, replicated ? 1 + stream.replicatedConsumers() : 0);
+            long local = stream.store().localBytes();
+            long committed = Math.clamp(stream.config().reservedBytes(), local, QuotaKey.MAX_AMOUNT);
+            Size own = new Size(local, committed, 1, replicated ? 1 + stream.replicatedConsumers() : 0);
             size = size.plus(own);
             StreamAssignment assigned = voters.isEmpty()
                     ? null

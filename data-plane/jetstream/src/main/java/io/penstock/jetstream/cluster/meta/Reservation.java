@@ -10,7 +10,7 @@ record Reservation(int streams, BigInteger bytes) {
 
     /** @param sign 1 adds the stream, -1 takes it away */
     Reservation plus(StreamConfig stream, int sign) {
-        return new Reservation(streams + sign, bytes.add(BigInteger.valueOf(sign * Math.max(0, stream.maxBytes()))));
+        return new Reservation(streams + sign, bytes.add(BigInteger.valueOf(sign * stream.reservedBytes())));
     }
 
     /** The bytes, at most {@link QuotaKey#MAX_AMOUNT}. */

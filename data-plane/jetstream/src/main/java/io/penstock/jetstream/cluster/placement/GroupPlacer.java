@@ -102,7 +102,7 @@ public final class GroupPlacer {
 
     private Placement.Wanted wanted(StreamConfig config) {
         String cluster = config.placement() == null ? "" : config.placement().cluster();
-        return nodes.wanted(config.numReplicas(), cluster, tags(config), config.maxBytes(), List.of());
+        return nodes.wanted(config.numReplicas(), cluster, tags(config), config.reservedBytes(), List.of());
     }
 
     public static List<String> tags(StreamConfig config) {
@@ -213,7 +213,7 @@ public final class GroupPlacer {
 
     /** More may be reserved than limits of today allow: what asks for no more is let through. */
     private void checkRoom(String group, StreamConfig before, StreamConfig config) {
-        long added = config.maxBytes() - Math.max(0, before.maxBytes());
+        long added = config.reservedBytes() - before.reservedBytes();
         boolean memory = config.storage() == StorageType.MEMORY && SoloNames.node(group) != null;
         if (added > 0 && !nodes.canReserve(group, memory, added)) {
             logNoRoom(config, nodes.candidates(memory));
@@ -225,7 +225,7 @@ public final class GroupPlacer {
     private static void logNoRoom(StreamConfig config, List<Placement.Candidate> candidates) {
         LOG.warn(
                 "no room for max_bytes {} of stream {} with {} replicas; free bytes: {}",
-                config.maxBytes(),
+                config.reservedBytes(),
                 config.name(),
                 config.numReplicas(),
                 candidates.stream().map(node -> node.name() + " " + node.free()).collect(Collectors.joining(", ")));

@@ -188,7 +188,7 @@ public final class Relocations {
 
         private List<MetaRecord> place(StreamAssignment stream) {
             StreamConfig config = stream.config();
-            Needs needs = new Needs(config.numReplicas(), config.storage(), config.maxBytes(), config.placement());
+            Needs needs = new Needs(config.numReplicas(), config.storage(), config.reservedBytes(), config.placement());
             if (!refused.containsKey(needs)) {
                 try {
                     GroupPlacer.Found found = placing.elsewhere(stream, config, "");

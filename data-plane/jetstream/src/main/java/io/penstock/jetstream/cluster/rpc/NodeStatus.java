@@ -55,11 +55,19 @@ public record NodeStatus(
     public record Usage(
             @JsonProperty("memory") long memory,
             @JsonProperty("storage") long storage,
-            @JsonProperty("consumers") int consumers) {
+            @JsonProperty("consumers") int consumers,
+
+            @JsonProperty("archived") @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+            long archived) {
         static final Usage NONE = new Usage(0, 0, 0);
 
+        /** With nothing archived. */
+        public Usage(long memory, long storage, int consumers) {
+            this(memory, storage, consumers, 0);
+        }
+
         public Usage plus(Usage other) {
-            return new Usage(memory + other.memory, storage + other.storage, consumers + other.consumers);
+            return new Usage(memory + other.memory, storage + other.storage, consumers + other.consumers, archived + other.archived);
         }
     }
 

@@ -11,6 +11,7 @@ public final class StreamUsage {
     private final StreamMachine machine;
     private final Runnable settle = this::settle;
     private long bytes;
+    private long archived;
     private int replicas;
     private int consumers;
     private boolean changed;
@@ -44,10 +45,13 @@ public final class StreamUsage {
             replicas = config.numReplicas();
             bytes = 0;
         }
-        long bytesNow = closed ? 0 : machine.store().bytes();
+        long bytesNow = closed ? 0 : machine.store().localBytes();
+        long archivedNow = closed ? 0 : machine.archivedBytes();
         int consumersNow = closed ? 0 : machine.consumerTable().pooled();
         ledger.add(config.storage(), replicas, bytesNow - bytes);
         ledger.addConsumers(consumersNow - consumers);
+        ledger.addArchived(archivedNow - archived);
+        archived = archivedNow;
         bytes = bytesNow;
         consumers = consumersNow;
     }

@@ -1,0 +1,109 @@
+package io.penstock.jetstream.stream.usage;
+
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.account.Resources;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.protocol.jetstream.ArchivePolicy;
+import java.util.ArrayDeque;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Slows a stream's writes to the rate of its uploads once twice its {@code local_bytes} are unarchived. Writes wait in
+ * order, within the bounds of {@link Ingest}, and are refused while uploads have stalled. Owned by the loop.
+ */
+public final class ArchivePacer {
+    /** Below the 5 s after which most clients give up on a publish. */
+    private static final long MAX_STALL_NANOS = 4_000_000_000L;
+
+    private static final long POLL_NANOS = 10_000_000L;
+
+    /** A write that waits for an upload. */
+    public interface Write {
+        void decided(boolean admitted);
+    }
+
+    private final AccountContext account;
+    private final StreamMachine machine;
+    private final GroupLoop loop;
+    private final BooleanSupplier owned;
+    private final ArrayDeque<Write> waiting = new ArrayDeque<>();
+
+    private ArchivePolicy policy;
+
+    /** The unarchived bytes at which writes wait. It is above the policy's while an existing backlog is uploaded. */
+    private long ceiling;
+
+    private boolean polling;
+    private boolean full;
+    private long stalledSince;
+    private long lastArchived;
+
+    /** @param owned false once the stream is deleted, moves or has another leader, which ends all waiting */
+    public ArchivePacer(AccountContext account, StreamMachine machine, ArchivePolicy policy, BooleanSupplier owned) {
+        this.account = account;
+        this.machine = machine;
+        this.loop = account.loopContext().loop();
+        this.owned = owned;
+        this.policy = policy;
+        this.ceiling = unarchived();
+    }
+
+    /** A large stream that gets a new allowance may grow by that much while its backlog is uploaded. */
+    public void configure(ArchivePolicy next) {
+        if (next.localBytes() != policy.localBytes()) {
+            ceiling = Long.MAX_VALUE;
+        }
+        policy = next;
+    }
+
+    /** Whether a write may go ahead at once. */
+    public boolean admits() {
+        return waiting.isEmpty() && hasRoom();
+    }
+
+    /** Writes are decided in order, possibly before this returns. */
+    public void await(Write write) {
+        waiting.add(write);
+        if (!polling) {
+            polling = true;
+            poll();
+        }
+    }
+
+    private void poll() {
+        try {
+            while (!waiting.isEmpty()) {
+                boolean room = hasRoom();
+                if (!room && loop.steady() - stalledSince < MAX_STALL_NANOS && !Resources.archiveFull(account)) {
+                    break;
+                }
+                waiting.remove().decided(room);
+            }
+        } finally {
+            polling = !waiting.isEmpty();
+            if (polling) {
+                var _ = loop.schedule(POLL_NANOS, this::poll);
+            }
+        }
+    }
+
+    private boolean hasRoom() {
+        if (!owned.getAsBoolean()) {
+            return true;
+        }
+        long unarchived = unarchived();
+        ceiling = Math.max(policy.maxUnarchivedBytes(), Math.min(ceiling, unarchived + policy.localBytes()));
+        boolean wasFull = full;
+        full = unarchived >= ceiling;
+        if (full && (!wasFull || machine.archivedBytes() > lastArchived)) {
+            stalledSince = loop.steady();
+        }
+        lastArchived = machine.archivedBytes();
+        return !full;
+    }
+
+    private long unarchived() {
+        return machine.store().bytes() - machine.archivedBytes();
+    }
+}
