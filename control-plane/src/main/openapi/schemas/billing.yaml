@@ -8,15 +8,16 @@ Currency:
 
 Meter:
   type: string
-  description: What is measured. Stored bytes count every replica.
-  enum: [egress_bytes, ingress_bytes, messages_out, messages_in, storage_byte_seconds, connections_max]
+  description: What is measured. Stored bytes count every replica, and archived bytes count once.
+  enum: [egress_bytes, ingress_bytes, messages_out, messages_in, storage_byte_seconds, connections_max, archive_byte_seconds]
 
 LimitName:
   type: string
-  description: The first eight are pooled per organisation, the others are ceilings for each account. The last four are rates on
+  description: The first nine are pooled per organisation, the others are ceilings for each account. The last four are rates on
     each node; where limits are given by name, a rate that is left out is unlimited.
-  enum: [accounts, projects, members, connections, storage_bytes, memory_bytes, streams, consumers, subscriptions, payload_bytes,
-    imports, exports, leaf_nodes, max_ack_pending, messages_per_second, bytes_per_second, api_calls_per_second, connects_per_second]
+  enum: [accounts, projects, members, connections, storage_bytes, memory_bytes, streams, consumers, archive_bytes,
+    subscriptions, payload_bytes, imports, exports, leaf_nodes, max_ack_pending,
+    messages_per_second, bytes_per_second, api_calls_per_second, connects_per_second]
 
 StandingState:
   type: string
@@ -229,6 +230,19 @@ UsageEstimate:
     amount: {type: integer, description: After the plan's allowance. In the minor unit of the currency., format: int64}
     amount_without_allowance: {type: integer, description: In the minor unit of the currency., format: int64}
     priced: {type: boolean, description: False if the plan does not charge for storage.}
+    archive: {$ref: '#/components/schemas/ArchiveEstimate'}
+
+ArchiveEstimate:
+  description: The cost of `archive_bytes`, if the request gave them. It comes on top of the cost of storage.
+  type: object
+  required: [currency, gb_months, included_gb_months, amount, amount_without_allowance, priced]
+  properties:
+    currency: {$ref: '#/components/schemas/Currency'}
+    gb_months: {type: string, pattern: '^-?[0-9]+(\.[0-9]+)?$'}
+    included_gb_months: {type: string, pattern: '^-?[0-9]+(\.[0-9]+)?$'}
+    amount: {type: integer, description: After the plan's allowance. In the minor unit of the currency., format: int64}
+    amount_without_allowance: {type: integer, description: In the minor unit of the currency., format: int64}
+    priced: {type: boolean, description: False if the plan does not charge for the archive.}
 
 Party:
   type: object

@@ -1,21 +1,25 @@
 package io.penstock.billing.catalog;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** The names of a plan's limits. */
 public final class Limits {
     public static final long UNLIMITED = -1;
 
+    /** Optional in the catalogue, because versions were sold before it existed. */
+    static final String ARCHIVE = "archive_bytes";
+
     /** Shared by all accounts of an organisation. */
     public static final List<String> POOLED = List.of(
-            "accounts", "projects", "members", "connections", "storage_bytes", "memory_bytes", "streams", "consumers");
+            "accounts", "projects", "members", "connections", "storage_bytes", "memory_bytes", "streams", "consumers", ARCHIVE);
 
     /** The most that one account may have. */
     public static final List<String> CEILINGS =
             List.of("subscriptions", "payload_bytes", "imports", "exports", "leaf_nodes", "max_ack_pending");
 
-    /** Those that every plan sets. */
+    /** Those that every plan has. */
     public static final List<String> REQUIRED =
             Stream.concat(POOLED.stream(), CEILINGS.stream()).toList();
 
@@ -28,6 +32,11 @@ public final class Limits {
             Stream.concat(REQUIRED.stream(), RATES.stream()).toList();
 
     private Limits() {}
+
+    /** The archive limit of a version that names none. */
+    static long impliedArchive(Map<String, Long> limits) {
+        return limits.get("storage_bytes") == UNLIMITED ? UNLIMITED : 0;
+    }
 
     /** Whether {@code value} is above {@code limit}. Either may be unlimited. */
     public static boolean exceeds(long value, long limit) {

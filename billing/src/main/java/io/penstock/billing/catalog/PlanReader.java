@@ -104,7 +104,13 @@ final class PlanReader {
         }
         Map<String, Long> limits = new LinkedHashMap<>();
         for (String name : Limits.REQUIRED) {
-            limits.put(name, none ? Limits.UNLIMITED : limit(value.required(name)));
+            if (none) {
+                limits.put(name, Limits.UNLIMITED);
+            } else if (name.equals(Limits.ARCHIVE) && value.optional(name).isEmpty()) {
+                limits.put(name, Limits.impliedArchive(limits));
+            } else {
+                limits.put(name, limit(value.required(name)));
+            }
         }
         for (String name : none ? List.<String>of() : Limits.RATES) {
             value.optional(name)

@@ -51,6 +51,8 @@ public record PlanVersion(
     Map<String, String> terms(String currency) {
         Map<String, String> terms = new TreeMap<>();
         limits.forEach((limit, value) -> terms.put("limits." + limit, value.toString()));
+        // Terms that earlier releases recorded have no archive limit.
+        terms.remove("limits." + Limits.ARCHIVE, Long.toString(Limits.impliedArchive(limits)));
         if (prices.containsKey(currency)) {
             int digits = Currency.getInstance(currency).getDefaultFractionDigits();
             put(terms, "price." + currency, BigDecimal.valueOf(prices.get(currency), digits));

@@ -11,7 +11,9 @@ public enum PricedMeter {
     /** Stored bytes times replicas, over time. */
     STORAGE("storage_byte_seconds", "GB-month", "Storage"),
     /** The 95th percentile of the hourly maxima. */
-    CONNECTIONS("connections_max", "connections", "Connections");
+    CONNECTIONS("connections_max", "connections", "Connections"),
+    /** Bytes in object storage, counted once, over time. */
+    ARCHIVE("archive_byte_seconds", "GB-month", "Archive");
 
     private static final BigDecimal BYTES_PER_GB = BigDecimal.TEN.pow(9);
 
@@ -41,11 +43,16 @@ public enum PricedMeter {
         return label;
     }
 
+    /** Whether it measures bytes kept over time. */
+    public boolean stored() {
+        return this == STORAGE || this == ARCHIVE;
+    }
+
     /** How many raw units (bytes, byte-seconds, connections) make one {@link #unit()} in a month of this length. */
     public BigDecimal rawPerUnit(long monthSeconds) {
         return switch (this) {
             case EGRESS -> BYTES_PER_GB;
-            case STORAGE -> BYTES_PER_GB.multiply(BigDecimal.valueOf(monthSeconds));
+            case STORAGE, ARCHIVE -> BYTES_PER_GB.multiply(BigDecimal.valueOf(monthSeconds));
             case CONNECTIONS -> BigDecimal.ONE;
         };
     }

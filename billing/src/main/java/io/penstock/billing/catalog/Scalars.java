@@ -125,7 +125,7 @@ final class Scalars {
         }
         Measure measure = unambiguous(value);
         String unit =
-                meter == PricedMeter.STORAGE ? measure.unit().replaceFirst("(?i)[ -]months?$", "") : measure.unit();
+                meter.stored() ? measure.unit().replaceFirst("(?i)[ -]months?$", "") : measure.unit();
         return bytes(value, measure.number(), unit).movePointLeft(9);
     }
 

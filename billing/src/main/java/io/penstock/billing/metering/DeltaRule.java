@@ -94,7 +94,8 @@ final class DeltaRule {
                         Finding.Reason.COUNTER_WENT_BACK, report, sample, meter.key() + " fell by " + quantity.abs());
                 return false;
             }
-            if (meter != Meter.STORAGE_BYTE_SECONDS && quantity.compareTo(MAX_TRAFFIC_DELTA) > 0) {
+            boolean stored = meter == Meter.STORAGE_BYTE_SECONDS || meter == Meter.ARCHIVE_BYTE_SECONDS;
+            if (!stored && quantity.compareTo(MAX_TRAFFIC_DELTA) > 0) {
                 quarantine(Finding.Reason.IMPLAUSIBLE, report, sample, meter.key() + " rose by " + quantity);
                 return false;
             }

@@ -89,7 +89,8 @@ class IntakeStore {
                     previous_time = excluded.previous_time, previous_connections = excluded.previous_connections,
                     egress_bytes = excluded.egress_bytes, ingress_bytes = excluded.ingress_bytes,
                     messages_out = excluded.messages_out, messages_in = excluded.messages_in,
-                    storage_byte_seconds = excluded.storage_byte_seconds, connections_max = excluded.connections_max
+                    storage_byte_seconds = excluded.storage_byte_seconds, connections_max = excluded.connections_max,
+                    archive_byte_seconds = excluded.archive_byte_seconds
                 """.formatted(UsageColumns.NAMES, UsageColumns.ARRAYS),
                 new Arguments<>(counters)
                         .value(now)
@@ -108,11 +109,12 @@ class IntakeStore {
     void carrySkipped(List<DeltaRule.Delta> skipped) {
         if (!skipped.isEmpty()) {
             sql.update(
-                    UsageRetention.carry("unnest(?::text[], ?::numeric[], ?::numeric[]) s (owner, egress, storage)"),
+                    UsageRetention.carry("unnest(?::text[], ?::numeric[], ?::numeric[], ?::numeric[]) s (owner, egress, storage, archive)"),
                     new Arguments<>(skipped)
                             .column(DeltaRule.Delta::publicKey)
                             .column(delta -> delta.usage().egressBytes().negate())
                             .column(delta -> delta.usage().storageByteSeconds().negate())
+                            .column(delta -> delta.usage().archiveByteSeconds().negate())
                             .toArray());
         }
     }

@@ -80,6 +80,7 @@ final class ReportParser {
                 counter(account, "out_msgs"),
                 counter(account, "in_msgs"),
                 counter(account, "storage_byte_seconds"),
+                account.has("archive_byte_seconds") ? counter(account, "archive_byte_seconds") : BigInteger.ZERO,
                 number(account, "connections", Integer.MAX_VALUE),
                 false);
         return new Report.Sample(identifier(account, "account"), time(account, "since"), time(account, "from"), values);

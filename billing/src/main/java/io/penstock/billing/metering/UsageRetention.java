@@ -60,17 +60,18 @@ public class UsageRetention {
                                 where n.public_key = t.public_key and n.valid_from > t.valid_from and n.valid_from < ?)
                         """), firstKept);
         transactions.worker(
-                () -> sql.update("delete from usage_carry where egress_bytes = 0 and storage_byte_seconds = 0"));
+                () -> sql.update("delete from usage_carry where egress_bytes = 0 and storage_byte_seconds = 0 and archive_byte_seconds = 0"));
     }
 
-    /** A statement that adds the rows {@code (owner, egress, storage)} of {@code source} to the carry. */
+    /** A statement that adds the rows {@code (owner, egress, storage, archive)} of {@code source} to the carry. */
     static String carry(String source) {
         return """
-                insert into usage_carry as c (owner, egress_bytes, storage_byte_seconds)
-                select owner, sum(egress), sum(storage) from %s group by owner
+                insert into usage_carry as c (owner, egress_bytes, storage_byte_seconds, archive_byte_seconds)
+                select owner, sum(egress), sum(storage), sum(archive) from %s group by owner
                 on conflict (owner) do update
                 set egress_bytes = c.egress_bytes + excluded.egress_bytes,
-                    storage_byte_seconds = c.storage_byte_seconds + excluded.storage_byte_seconds
+                    storage_byte_seconds = c.storage_byte_seconds + excluded.storage_byte_seconds,
+                    archive_byte_seconds = c.archive_byte_seconds + excluded.archive_byte_seconds
                 """.formatted(source);
     }
 
@@ -78,7 +79,8 @@ public class UsageRetention {
         return """
                 with gone as (
                   delete from %1$s where ctid = any (array(%2$s limit %3$d))
-                  returning %4$s as owner, %5$d * egress_bytes egress, %5$d * storage_byte_seconds storage)
+                  returning %4$s as owner, %5$d * egress_bytes egress, %5$d * storage_byte_seconds storage,
+                    %5$d * archive_byte_seconds archive)
                 """.formatted(table, oldRows, BATCH_ROWS, owner, sign) + carry("gone");
     }
 

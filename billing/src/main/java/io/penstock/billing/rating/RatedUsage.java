@@ -42,7 +42,7 @@ public record RatedUsage(
         Map<Interval, Usage> read = new HashMap<>();
         List<RatedUsage> rated = new ArrayList<>();
         for (PricedMeter meter : PricedMeter.values()) {
-            List<Interval> windows = timeline.accruing(span, meter == PricedMeter.STORAGE);
+            List<Interval> windows = timeline.accruing(span, meter.stored());
             if (meter == PricedMeter.CONNECTIONS && windows.size() > 1) {
                 // Percentiles of parts cannot be combined.
                 windows = List.of(new Interval(

@@ -1,5 +1,6 @@
 package io.penstock.billing.rating;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.penstock.billing.catalog.MeterTerms;
 import io.penstock.billing.catalog.PlanVersion;
 import io.penstock.billing.catalog.PlanView;
@@ -14,13 +15,30 @@ public record StorageEstimate(
         String includedGbMonths,
         long amount,
         long amountWithoutAllowance,
-        boolean priced) {
+        boolean priced,
+        @JsonInclude(JsonInclude.Include.NON_NULL) Archive archive) {
 
-    public static StorageEstimate of(PlanVersion plan, String currency, long bytes) {
+    /** The same for bytes in object storage. */
+    public record Archive(
+            String currency,
+            String gbMonths,
+            String includedGbMonths,
+            long amount,
+            long amountWithoutAllowance,
+            boolean priced) {}
+
+    /** @param archiveBytes priced apart, as {@link #archive}; null for no such estimate */
+    public static StorageEstimate of(PlanVersion plan, String currency, long bytes, Long archiveBytes) {
+        Archive archive = archiveBytes == null
+                ? null
+                : estimate(plan.meters().get(PricedMeter.ARCHIVE), currency, archiveBytes, null).asArchive();
+        return estimate(plan.meters().get(PricedMeter.STORAGE), currency, bytes, archive);
+    }
+
+    private static StorageEstimate estimate(MeterTerms terms, String currency, long bytes, Archive archive) {
         BigDecimal quantity = BigDecimal.valueOf(bytes).movePointLeft(9);
-        MeterTerms terms = plan.meters().get(PricedMeter.STORAGE);
         if (terms == null) {
-            return new StorageEstimate(currency, PlanView.decimal(quantity), "0", 0, 0, false);
+            return new StorageEstimate(currency, PlanView.decimal(quantity), "0", 0, 0, false, archive);
         }
         return new StorageEstimate(
                 currency,
@@ -28,7 +46,12 @@ public record StorageEstimate(
                 PlanView.decimal(terms.included()),
                 price(terms, currency, quantity.subtract(terms.included())),
                 price(terms, currency, quantity),
-                terms.priced());
+                terms.priced(),
+                archive);
+    }
+
+    private Archive asArchive() {
+        return new Archive(currency, gbMonths, includedGbMonths, amount, amountWithoutAllowance, priced);
     }
 
     private static long price(MeterTerms terms, String currency, BigDecimal excess) {

@@ -63,6 +63,7 @@ class UsageChecks {
         List<String> findings = sql.list("""
                 select format('%s: %s bytes of egress and %s byte-seconds',
                               public_key, sum(egress_bytes), sum(storage_byte_seconds))
+                  || coalesce(', and ' || nullif(sum(archive_byte_seconds), 0) || ' archived byte-seconds', '')
                 from usage_held where reason = ? and received_at > ?
                 group by public_key order by max(received_at) desc, public_key limit ?
                 """, row -> row.getString(1), reason, since, Check.MAX_FINDINGS + 1);

@@ -122,14 +122,23 @@ public class SubscriptionResource {
 
     @GET
     @Path("/orgs/{org}/usage/estimate")
-    public StorageEstimate estimate(@PathParam("org") String org, @QueryParam("storage_bytes") String bytes) {
-        if (bytes == null || !BYTE_COUNT.matcher(bytes.strip()).matches()) {
-            throw ProblemException.invalid("storage_bytes", "a whole number of bytes with at most 17 digits");
-        }
+    public StorageEstimate estimate(
+            @PathParam("org") String org,
+            @QueryParam("storage_bytes") String storageBytes,
+            @QueryParam("archive_bytes") String archiveBytes) {
+        long stored = byteCount("storage_bytes", storageBytes);
+        Long archived = archiveBytes == null ? null : byteCount("archive_bytes", archiveBytes);
         return transactions.tenant(
                 org,
                 () -> StorageEstimate.of(
-                        subscriptions.current(org).plan(), customers.get(org).currency, Long.parseLong(bytes.strip())));
+                        subscriptions.current(org).plan(), customers.get(org).currency, stored, archived));
+    }
+
+    private static long byteCount(String name, String text) {
+        if (text == null || !BYTE_COUNT.matcher(text.strip()).matches()) {
+            throw ProblemException.invalid(name, "a whole number of bytes with at most 17 digits");
+        }
+        return Long.parseLong(text.strip());
     }
 
     private View view(Customer customer, Instant now) {

@@ -17,7 +17,9 @@ public enum Meter {
     /** Stored bytes, replicas included, integrated over time. */
     STORAGE_BYTE_SECONDS,
     /** The most connections open at one time, over all nodes. */
-    CONNECTIONS_MAX;
+    CONNECTIONS_MAX,
+    /** Bytes in object storage, counted once, integrated over time. */
+    ARCHIVE_BYTE_SECONDS;
 
     private final String key = name().toLowerCase(Locale.ROOT);
 

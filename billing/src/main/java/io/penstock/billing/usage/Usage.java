@@ -17,9 +17,10 @@ public record Usage(
         BigInteger messagesOut,
         BigInteger messagesIn,
         BigInteger storageByteSeconds,
+        BigInteger archiveByteSeconds,
         long connections,
         boolean estimated) {
-    public static final Usage NONE = new Usage(ZERO, ZERO, ZERO, ZERO, ZERO, 0, false);
+    public static final Usage NONE = new Usage(ZERO, ZERO, ZERO, ZERO, ZERO, ZERO, 0, false);
 
     public static Usage from(Function<Meter, BigInteger> quantities, boolean estimated) {
         return new Usage(
@@ -28,6 +29,7 @@ public record Usage(
                 quantities.apply(Meter.MESSAGES_OUT),
                 quantities.apply(Meter.MESSAGES_IN),
                 quantities.apply(Meter.STORAGE_BYTE_SECONDS),
+                quantities.apply(Meter.ARCHIVE_BYTE_SECONDS),
                 quantities.apply(Meter.CONNECTIONS_MAX).longValueExact(),
                 estimated);
     }
@@ -48,6 +50,7 @@ public record Usage(
             case MESSAGES_OUT -> messagesOut;
             case MESSAGES_IN -> messagesIn;
             case STORAGE_BYTE_SECONDS -> storageByteSeconds;
+            case ARCHIVE_BYTE_SECONDS -> archiveByteSeconds;
             case CONNECTIONS_MAX -> BigInteger.valueOf(connections);
         };
     }
@@ -86,11 +89,11 @@ public record Usage(
     }
 
     public Usage withConnections(long number) {
-        return new Usage(egressBytes, ingressBytes, messagesOut, messagesIn, storageByteSeconds, number, estimated);
+        return new Usage(egressBytes, ingressBytes, messagesOut, messagesIn, storageByteSeconds, archiveByteSeconds, number, estimated);
     }
 
     public Usage withEstimated(boolean flag) {
-        return new Usage(egressBytes, ingressBytes, messagesOut, messagesIn, storageByteSeconds, connections, flag);
+        return new Usage(egressBytes, ingressBytes, messagesOut, messagesIn, storageByteSeconds, archiveByteSeconds, connections, flag);
     }
 
     public boolean isEmpty() {

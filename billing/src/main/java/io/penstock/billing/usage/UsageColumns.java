@@ -12,16 +12,18 @@ import java.util.function.Function;
 public final class UsageColumns {
     /** The columns, in the order of {@link Arguments#usage}. */
     public static final String NAMES =
-            "egress_bytes, ingress_bytes, messages_out, messages_in, storage_byte_seconds, connections_max";
+            "egress_bytes, ingress_bytes, messages_out, messages_in, storage_byte_seconds, connections_max,"
+                    + " archive_byte_seconds";
 
     /** The parameters that {@link Arguments#usage} fills, for {@code unnest}. */
     public static final String ARRAYS =
-            "?::numeric[], ?::numeric[], ?::numeric[], ?::numeric[], ?::numeric[], ?::bigint[]";
+            "?::numeric[], ?::numeric[], ?::numeric[], ?::numeric[], ?::numeric[], ?::bigint[], ?::numeric[]";
 
     /** Sums of the additive meters under their own names, and {@code estimated}. */
     public static final String SUMS = """
             sum(egress_bytes) egress_bytes, sum(ingress_bytes) ingress_bytes, sum(messages_out) messages_out,
-            sum(messages_in) messages_in, sum(storage_byte_seconds) storage_byte_seconds, bool_or(estimated) estimated
+            sum(messages_in) messages_in, sum(storage_byte_seconds) storage_byte_seconds,
+            sum(archive_byte_seconds) archive_byte_seconds, bool_or(estimated) estimated
             """;
 
     /** The assignments that add a new row to the existing row {@code t}, for {@code on conflict do update}. */
@@ -31,6 +33,7 @@ public final class UsageColumns {
             messages_out = t.messages_out + excluded.messages_out,
             messages_in = t.messages_in + excluded.messages_in,
             storage_byte_seconds = t.storage_byte_seconds + excluded.storage_byte_seconds,
+            archive_byte_seconds = t.archive_byte_seconds + excluded.archive_byte_seconds,
             connections_max = greatest(t.connections_max, excluded.connections_max),
             estimated = t.estimated or excluded.estimated
             """;
@@ -45,6 +48,7 @@ public final class UsageColumns {
                 number(row, "messages_out"),
                 number(row, "messages_in"),
                 number(row, "storage_byte_seconds"),
+                number(row, "archive_byte_seconds"),
                 row.getLong("connections_max"),
                 row.getBoolean("estimated"));
     }

@@ -56,7 +56,7 @@ class CatalogFileTest {
                 .containsEntry("JPY", 4400L);
         assertThat(book.version("pro", 1).meters().get(PricedMeter.EGRESS).included())
                 .isEqualByComparingTo("1000");
-        assertThat(book.version("unlimited", 1).limits().values()).hasSize(14).containsOnly(Limits.UNLIMITED);
+        assertThat(book.version("unlimited", 1).limits().values()).hasSize(15).containsOnly(Limits.UNLIMITED);
         assertThat(book.version("unlimited", 1).dunning()).isNull();
     }
 
@@ -71,6 +71,19 @@ class CatalogFileTest {
                     .hasSize(first.size() + Limits.RATES.size());
         }
         assertThat(book.defaultVersion().limits()).containsEntry("bytes_per_second", 50L << 20);
+    }
+
+    @Test
+    void thirdVersionsAddOnlyTheArchiveAndEarlierOnesKeepTheTermsThatWereSold() {
+        PriceBook book = parse(new String(CatalogFile.shipped(), UTF_8)).book();
+        for (String plan : List.of("free", "developer", "pro")) {
+            assertThat(book.version(plan, 2).limits()).containsEntry("archive_bytes", 0L);
+            assertThat(book.version(plan, 3).limits().get("archive_bytes")).isPositive();
+            Map<String, String> third = book.version(plan, 3).terms("USD");
+            assertThat(third.keySet().removeIf(term -> term.contains("archive"))).isTrue();
+            assertThat(third).isEqualTo(book.version(plan, 2).terms("USD"));
+        }
+        assertThat(book.version("unlimited", 1).terms("USD")).doesNotContainKey("limits.archive_bytes");
     }
 
     @Test

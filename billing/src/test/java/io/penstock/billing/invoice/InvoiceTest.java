@@ -95,6 +95,22 @@ class InvoiceTest extends InvoicingTest {
     }
 
     @Test
+    void archivedBytesAreEstimatedAndBilledAtTheirOwnPrice() {
+        String meters = METERED.replace("egress_bytes", "archive_byte_seconds").replace("10 GB", "10 GB-month");
+        Org org = customer(plans.add(version(1, 0, meters)), "US");
+        BigInteger fiftyGbMonths = BigInteger.valueOf(month.seconds() * 50_000_000_000L);
+        addUsage(org, day(month, 2), Usage.only("archive_byte_seconds", fiftyGbMonths));
+
+        JsonNode estimate = api().get(org.path("/usage/estimate?storage_bytes=1&archive_bytes=50000000000"))
+                .expect(200);
+        assertThat(estimate.at("/archive/amount").asLong()).isEqualTo(4000);
+        api().get(org.path("/usage/estimate?storage_bytes=1&archive_bytes=-1")).expect(422);
+        InvoiceView invoice = close(month, org);
+        assertThat(lines(invoice)).containsExactly("USAGE 4000");
+        assertThat(hours(org, invoice, 0)).hasSize(1);
+    }
+
+    @Test
     void thereIsNoInvoiceForNothing() {
         Org free = customer(null, "US");
         Org withinAllowance = withoutFee("US");

@@ -78,6 +78,21 @@ class IntakeTest extends IntakeTestBase {
     }
 
     @Test
+    void archiveCounterMayBeginInALaterReportAndExceed64Bits() {
+        BigInteger huge = BigInteger.TEN.pow(23);
+        ingest(report(0, 5, 7));
+        for (int i = 1; i <= 3; i++) {
+            ingest(new String(report(5 * i, 5 * i + 5, 7), UTF_8)
+                    .replace(":7000,", ":7000,\"archive_byte_seconds\":" + huge.shiftLeft(i) + ",")
+                    .getBytes(UTF_8));
+        }
+
+        assertThat(hour(10).archiveByteSeconds()).isEqualTo(huge.shiftLeft(3));
+        assertThat(hour(10).storageByteSeconds()).isEqualTo(7000);
+        assertThat(audit.compare(org.id())).isEmpty();
+    }
+
+    @Test
     void storageCounterMayExceed64Bits() {
         String huge = "123456789012345678901234";
         ingest(new String(report(0, 5, 7), UTF_8)
