@@ -2,55 +2,177 @@ package io.penstock.storage.archive;
 
 import io.penstock.storage.ArchivedObject;
 import io.penstock.storage.ArchivedRanges;
+import io.penstock.storage.NotCachedException;
+import io.penstock.storage.ReadFailedException;
 import io.penstock.storage.RemoteRead;
 import io.penstock.storage.StoredMessage;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.NoSuchFileException;
+import java.util.List;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.random.RandomGenerator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A node's access to archived messages. Thread-safe. */
 public final class ObjectArchive {
-    private final ObjectStore objects;
+    private static final Logger LOG = LoggerFactory.getLogger(ObjectArchive.class);
+
+    public record Figures(long uploadedBytes, long readFailures, long cacheBytes, long cacheBudget) {}
+
+    private final CountedObjects objects;
+    private final RandomGenerator keys;
+    private final FrameCache cache;
+    private final FrameFetcher fetcher;
+    private final ReadAhead readAhead;
+    private final LongAdder uploadedBytes = new LongAdder();
+    private final LongAdder readFailures = new LongAdder();
 
     /**
-     * @param keys source of the objects' keys
-     * @param readAhead runs blocking fetches ahead of sequential readers; null for none
+     * @param keys thread-safe source of the objects' keys
+     * @param readAhead runs blocking fetches ahead of sequential readers, each at once; null for none
      */
     public ObjectArchive(ObjectStore objects, long cacheBytes, RandomGenerator keys, Executor readAhead) {
-        this.objects = objects;
+        this.objects = new CountedObjects(objects);
+        this.keys = keys;
+        this.cache = new FrameCache(cacheBytes);
+        this.fetcher = new FrameFetcher(this.objects, cache);
+        this.readAhead = new ReadAhead(fetcher, readAhead);
     }
 
-    /** The store, with its requests counted. */
-    public ObjectStore objects() {
+    public CountedObjects objects() {
         return objects;
+    }
+
+    public Figures figures() {
+        return new Figures(uploadedBytes.sum(), readFailures.sum(), cache.used(), cache.budget);
     }
 
     /** Uploads the messages under a new key and reads the object back. Blocks, and holds one frame in memory. */
     public ArchivedObject write(String name, long first, long last, MessageSource messages, boolean compress)
             throws IOException {
-        throw new UnsupportedOperationException();
+        byte[] key = new byte[ArchivedObject.KEY_BYTES];
+        keys.nextBytes(key);
+        ArchivedObject object = new ObjectWriter(key, first, last, compress).upload(objects, name, messages);
+        uploadedBytes.add(object.size());
+        return object;
     }
 
     /** The object's messages from a sequence on, bypassing the cache. Only {@code next} blocks; nothing needs closing. */
     public MessageSource read(ArchivedObject object, long fromSequence) {
-        throw new UnsupportedOperationException();
+        ObjectReader reader = new ObjectReader(objects, object, fromSequence);
+        return () -> {
+            try {
+                return reader.next();
+            } catch (IOException e) {
+                report(object, e);
+                throw e;
+            }
+        };
     }
 
-    /** Null if the message is cached. Never blocks. */
+    /** Null if {@link #load} can answer now. Never blocks. */
     public RemoteRead prefetch(String account, ArchivedRanges ranges, long sequence) {
-        throw new UnsupportedOperationException();
+        ArchivedObject object = ranges.objectOf(sequence);
+        return object == null || cache.ready(object, sequence) != null
+                ? null
+                : new Read(account, ranges, object, sequence);
     }
 
     /**
      * A cached message. Never blocks or returns null.
      *
-     * @throws io.penstock.storage.NotCachedException if it must be prefetched
-     * @throws io.penstock.storage.ReadFailedException if no object has the message
+     * @throws NotCachedException if it must be prefetched
+     * @throws ReadFailedException if no object has the message
      */
     public StoredMessage load(ArchivedRanges ranges, long sequence) {
-        throw new UnsupportedOperationException();
+        ArchivedObject object = ranges.objectOf(sequence);
+        if (object != null) {
+            FrameCache.Entry entry = cache.ready(object, sequence);
+            if (entry == null) {
+                throw new NotCachedException(sequence);
+            }
+            readAhead.reached(entry, ranges);
+            StoredMessage message = entry.frame().ceiling(sequence);
+            if (message != null && message.sequence() == sequence) {
+                return message;
+            }
+        }
+        readFailures.increment();
+        throw ReadFailedException.ofArchive("message " + sequence, new IOException("no archived object has it"));
     }
 
     /** Drops an object's cached frames, after an erase or a rewrite. Never blocks. */
-    public void evict(ArchivedObject object) {}
+    public void evict(ArchivedObject object) {
+        cache.evict(object);
+    }
+
+    private void report(ArchivedObject object, IOException failure) {
+        readFailures.increment();
+        String reason = failure instanceof NoSuchFileException ? "the object is missing" : failure.toString();
+        LOG.warn("Cannot read archived object {}: {}", object, reason);
+    }
+
+    private final class Read implements RemoteRead {
+        private final String account;
+        private final ArchivedRanges ranges;
+        private final ArchivedObject object;
+        private final long sequence;
+        private volatile FrameCache.Entry pinned;
+        private volatile ReadFailedException failure;
+
+        Read(String account, ArchivedRanges ranges, ArchivedObject object, long sequence) {
+            this.account = account;
+            this.ranges = ranges;
+            this.object = object;
+            this.sequence = sequence;
+        }
+
+        @Override
+        public void run() {
+            try {
+                fetch();
+            } catch (IOException e) {
+                report(object, e);
+                failure = ReadFailedException.ofArchive(object.name(), e);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                failure = ReadFailedException.ofArchive(object.name(), new InterruptedIOException("interrupted"));
+            }
+        }
+
+        private void fetch() throws IOException, InterruptedException {
+            FrameTable table = fetcher.table(account, object);
+            if (table == null) {
+                return;
+            }
+            int frame = table.frameOf(sequence);
+            FrameCache.Entry wanted = FrameCache.Entry.ofFrame(account, table, frame);
+            FrameCache.Entry entry = cache.acquire(wanted, this);
+            pinned = entry;
+            if (wanted.equals(entry)) {
+                readAhead.missed(account, ranges, table, frame, sequence);
+                fetcher.frames(table, frame, List.of(entry));
+            }
+            if (entry != null) {
+                entry.await(Frame.class);
+            }
+        }
+
+        @Override
+        public ReadFailedException failure() {
+            return failure;
+        }
+
+        @Override
+        public void release() {
+            FrameCache.Entry entry = pinned;
+            pinned = null;
+            if (entry != null) {
+                cache.unpin(entry, this);
+            }
+        }
+    }
 }

@@ -1,0 +1,167 @@
+package io.penstock.server.archive;
+
+import io.penstock.server.config.ArchiveSettings;
+import io.penstock.storage.archive.ObjectStore;
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.HttpURLConnection;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import javax.xml.parsers.DocumentBuilder;
+import javax.xml.parsers.DocumentBuilderFactory;
+import javax.xml.parsers.ParserConfigurationException;
+import org.w3c.dom.Element;
+import org.w3c.dom.NodeList;
+import org.xml.sax.SAXException;
+import org.xml.sax.helpers.DefaultHandler;
+import software.amazon.awssdk.http.SdkHttpMethod;
+import software.amazon.awssdk.http.SdkHttpRequest;
+
+/** Objects below a prefix of an S3 bucket. */
+public final class S3Objects implements ObjectStore {
+    private static final int RANGE_NOT_SATISFIABLE = 416;
+    private static final int MAX_PAGE_BYTES = 4 << 20;
+
+    private final String prefix;
+    private final Path spool;
+    private final Duration timeout;
+    private volatile S3Requests requests;
+
+    /**
+     * @param spool an existing folder for the temporary files of uploads
+     * @param timeout how long a request may make no progress
+     */
+    public S3Objects(ArchiveSettings.Bucket bucket, Path spool, Duration timeout) {
+        this.prefix = bucket.prefix();
+        this.spool = spool;
+        this.timeout = timeout;
+        this.requests = new S3Requests(bucket, timeout);
+    }
+
+    /** Applies new credentials, region and authorities to later requests. */
+    public void reload(ArchiveSettings.Bucket bucket) {
+        requests = new S3Requests(bucket, timeout);
+    }
+
+    /** S3 needs the length first. An unlinked file provides it without heap, and without multipart uploads to clean up. */
+    @Override
+    public void put(String name, Content content) throws IOException {
+        try (FileChannel body = FileChannel.open(
+                spool.resolve("upload-" + UUID.randomUUID()),
+                StandardOpenOption.CREATE_NEW,
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE)) {
+            OutputStream out = new BufferedOutputStream(Channels.newOutputStream(body), 128 << 10);
+            content.writeTo(out);
+            out.flush();
+            SdkHttpRequest request = requests.to(SdkHttpMethod.PUT, prefix + name)
+                    .putHeader("Content-Type", "application/octet-stream")
+                    .build();
+            requests.send(request, body).getInputStream().close();
+        }
+    }
+
+    @Override
+    public InputStream get(String name, long offset, long length) throws IOException {
+        if (length == 0) {
+            return InputStream.nullInputStream();
+        }
+        long last = offset + Math.min(length, Long.MAX_VALUE - offset) - 1;
+        SdkHttpRequest request = requests.to(SdkHttpMethod.GET, prefix + name)
+                .putHeader("Range", "bytes=" + offset + "-" + last)
+                .build();
+        try {
+            HttpURLConnection response = requests.send(request, null);
+            if (response.getResponseCode() != HttpURLConnection.HTTP_PARTIAL
+                    && (offset > 0 || response.getContentLengthLong() > length)) {
+                response.disconnect();
+                throw new IOException("the S3 server ignored the range in a request for " + name);
+            }
+            return response.getInputStream();
+        } catch (S3Requests.RefusedException e) {
+            if (e.status == RANGE_NOT_SATISFIABLE) {
+                return InputStream.nullInputStream();
+            }
+            throw e.isMissingObject() ? new NoSuchFileException(name) : e;
+        }
+    }
+
+    @Override
+    public List<String> list(String folder) throws IOException {
+        String start = prefix + folder;
+        SdkHttpRequest.Builder request = requests.to(SdkHttpMethod.GET, "")
+                .putRawQueryParameter("list-type", "2")
+                .putRawQueryParameter("delimiter", "/")
+                .putRawQueryParameter("prefix", start);
+        List<String> names = new ArrayList<>();
+        String token = "";
+        while (true) {
+            Element page = page(request.build());
+            for (String tag : List.of("Key", "Prefix")) {
+                // The filter drops the echoed prefix and the marker objects that consoles create for folders.
+                texts(page, tag).stream()
+                        .filter(key -> key.startsWith(start) && !key.equals(start))
+                        .forEach(key -> names.add(key.substring(prefix.length())));
+            }
+            if (!texts(page, "IsTruncated").contains("true")) {
+                return names.stream().distinct().sorted().toList();
+            }
+            String next = String.join("", texts(page, "NextContinuationToken"));
+            if (next.isEmpty() || next.equals(token)) {
+                throw new IOException("the S3 server truncated a listing without a new continuation token");
+            }
+            token = next;
+            request.putRawQueryParameter("continuation-token", token);
+        }
+    }
+
+    private Element page(SdkHttpRequest request) throws IOException {
+        try (InputStream in = requests.send(request, null).getInputStream()) {
+            DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultInstance();
+            factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
+            DocumentBuilder parser = factory.newDocumentBuilder();
+            parser.setErrorHandler(new DefaultHandler());
+            Element page = parser.parse(new ByteArrayInputStream(in.readNBytes(MAX_PAGE_BYTES)))
+                    .getDocumentElement();
+            if (!page.getTagName().startsWith("ListBucket")) {
+                throw new SAXException("unexpected <" + page.getTagName() + ">");
+            }
+            return page;
+        } catch (SAXException | ParserConfigurationException e) {
+            throw new IOException("the S3 server's answer is not a listing: " + e.getMessage(), e);
+        }
+    }
+
+    private static List<String> texts(Element page, String tag) {
+        NodeList nodes = page.getElementsByTagName(tag);
+        List<String> texts = new ArrayList<>();
+        for (int i = 0, count = nodes.getLength(); i < count; i++) {
+            texts.add(nodes.item(i).getTextContent());
+        }
+        return texts;
+    }
+
+    @Override
+    public void delete(String name) throws IOException {
+        try {
+            requests.send(requests.to(SdkHttpMethod.DELETE, prefix + name).build(), null)
+                    .getInputStream()
+                    .close();
+        } catch (S3Requests.RefusedException e) {
+            if (!e.isMissingObject()) {
+                throw e;
+            }
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.penstock.server.config;
+
+import io.penstock.broker.tls.PemFiles;
+import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.ConfigValue;
+import io.penstock.server.config.value.BlockReader;
+import io.penstock.server.config.value.Problems;
+import io.penstock.server.config.value.Values;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Reads {@code jetstream.archive}. */
+final class ArchiveReader extends BlockReader {
+    private static final List<String> REQUIRED = List.of("endpoint", "bucket", "access_key", "secret_key");
+    private static final Set<String> OPTIONAL = Set.of("dir", "prefix", "region", "session_token", "ca_file");
+    private static final String NAME = "\\w[\\w.-]*";
+    private static final String PRINTABLE = "\\p{Graph}*";
+
+    private final Map<String, ConfigValue> values = new HashMap<>();
+
+    private ArchiveReader(Problems problems) {
+        super(problems);
+    }
+
+    static ArchiveSettings read(ConfigValue value, Problems problems) throws ConfigException {
+        ArchiveReader reader = new ArchiveReader(problems);
+        reader.readAll(Values.block("archive", value));
+        return reader.values.containsKey("dir") ? reader.folder() : reader.bucket(value);
+    }
+
+    @Override
+    protected boolean key(String key, ConfigValue value) {
+        boolean known = REQUIRED.contains(key) || OPTIONAL.contains(key);
+        if (known) {
+            values.put(key, value);
+        }
+        return known;
+    }
+
+    private ArchiveSettings folder() throws ConfigException {
+        if (values.size() > 1) {
+            throw invalid("dir", "cannot be combined with the settings of a bucket");
+        }
+        return new ArchiveSettings.Folder(Path.of(matching("dir", "\\P{Cntrl}+", "must name a folder")));
+    }
+
+    private ArchiveSettings bucket(ConfigValue block) throws ConfigException {
+        for (String key : REQUIRED) {
+            if (text(key).isEmpty()) {
+                throw new ConfigException(
+                        block.position(),
+                        "archive has no " + key + "; set either dir, or all of " + String.join(", ", REQUIRED));
+            }
+        }
+        String prefix = matching("prefix", "/?(" + NAME + "(/|$))*", "must look like \"penstock/eu-1\"")
+                .replaceAll("^/|/$", "");
+        String region = matching("region", "[\\w-]*", "must look like \"eu-central-1\"");
+        return new ArchiveSettings.Bucket(
+                endpoint(),
+                matching("bucket", NAME, "must be a bucket's name alone; a path in it goes into prefix"),
+                prefix.isEmpty() ? "" : prefix + "/",
+                region.isEmpty() ? "us-east-1" : region,
+                matching("access_key", PRINTABLE, "must be ASCII without spaces"),
+                text("secret_key"),
+                matching("session_token", PRINTABLE, "must be ASCII without spaces"),
+                authorities());
+    }
+
+    private URI endpoint() throws ConfigException {
+        String rule = "must look like \"https://host\" or \"https://host:port\"";
+        try {
+            URI endpoint = new URI(matching("endpoint", "https?://[^/@?#]+/?", rule).replaceAll("/$", ""));
+            if (endpoint.getHost() == null || endpoint.getPort() > 0xffff) {
+                throw invalid("endpoint", rule);
+            }
+            return endpoint;
+        } catch (URISyntaxException e) {
+            throw invalid("endpoint", rule);
+        }
+    }
+
+    private List<X509Certificate> authorities() throws ConfigException {
+        try {
+            return text("ca_file").isEmpty() ? List.of() : PemFiles.authorities(Path.of(text("ca_file")));
+        } catch (IllegalArgumentException e) {
+            throw invalid("ca_file", "cannot be used: " + e.getMessage());
+        }
+    }
+
+    /** Strips the newline that a secret from a file often has. */
+    private String text(String key) throws ConfigException {
+        return switch (values.get(key)) {
+            case null -> "";
+            case ConfigValue.Text text -> text.value().strip();
+            default -> throw invalid(key, "must be a string; put it in quotes");
+        };
+    }
+
+    private String matching(String key, String pattern, String rule) throws ConfigException {
+        String text = text(key);
+        if (!text.matches(pattern)) {
+            throw invalid(key, rule);
+        }
+        return text;
+    }
+
+    private ConfigException invalid(String key, String rule) {
+        return new ConfigException(values.get(key).position(), "archive " + key + " " + rule);
+    }
+}

@@ -1,0 +1,31 @@
+package io.penstock.server.monitor;
+
+import io.penstock.server.metrics.Scrape;
+import io.penstock.storage.archive.CountedObjects;
+import io.penstock.storage.archive.ObjectArchive;
+import java.util.Locale;
+
+/** The metrics of a node that has an archive. */
+final class ArchiveMetrics {
+    private ArchiveMetrics() {}
+
+    static void write(Scrape scrape, ObjectArchive archive) {
+        if (archive == null) {
+            return;
+        }
+        CountedObjects objects = archive.objects();
+        for (CountedObjects.Operation operation : CountedObjects.Operation.values()) {
+            String[] labels = {"operation", operation.name().toLowerCase(Locale.ROOT)};
+            scrape.counter(
+                    "penstock_archive_requests", "Finished requests to the object store.", objects.requests(operation), labels);
+            scrape.counter(
+                    "penstock_archive_request_failures", "Failed requests to the object store.", objects.failures(operation), labels);
+        }
+        scrape.gauge("penstock_archive_requests_running", "Requests that wait for the object store.", objects.running());
+        ObjectArchive.Figures figures = archive.figures();
+        scrape.counter("penstock_archive_uploaded_bytes", "Bytes of verified uploads.", figures.uploadedBytes());
+        scrape.counter("penstock_archive_read_failures", "Failed reads of archived messages.", figures.readFailures());
+        scrape.gauge("penstock_archive_cache_bytes", "Heap that holds archived messages.", figures.cacheBytes());
+        scrape.gauge("penstock_archive_cache_budget_bytes", "Heap that may hold archived messages.", figures.cacheBudget());
+    }
+}
