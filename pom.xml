@@ -42,6 +42,7 @@
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <aws-sdk.version>2.59.7</aws-sdk.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <bouncycastle.version>2.73.10</bouncycastle.version>
     <cel.version>0.15.0</cel.version>

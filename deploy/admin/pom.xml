@@ -11,7 +11,6 @@
   <artifactId>penstock-admin</artifactId>
   <name>Penstock admin: the operator's command</name>
   <properties>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <postgresql.version>42.7.14</postgresql.version>
     <tink.version>1.24.0</tink.version>

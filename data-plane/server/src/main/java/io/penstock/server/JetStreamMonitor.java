@@ -19,6 +19,7 @@ import io.penstock.server.config.JetStreamSettings;
 import io.penstock.server.json.Nodes;
 import io.penstock.server.metrics.LatencyHistograms;
 import io.penstock.server.monitor.JetStreamSource;
+import io.penstock.storage.archive.ObjectArchive;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.List;
@@ -83,6 +84,11 @@ final class JetStreamMonitor implements JetStreamSource {
             }
         }
         return page;
+    }
+
+    @Override
+    public ObjectArchive archive() {
+        return jetStream.options().archive();
     }
 
     @Override

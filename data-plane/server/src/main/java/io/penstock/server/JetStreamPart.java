@@ -45,13 +45,16 @@ final class JetStreamPart {
     private final ClusterPart cluster;
 
     private final JetStreamMonitor monitor;
+    private final ArchivePart archive;
 
     private JetStreamPart(
             JetStream jetStream,
             JetStreamSettings settings,
             ClusterPart cluster,
             LatencyHistograms latencies,
+            ArchivePart archive,
             Runnable detach) {
+        this.archive = archive;
         this.detach = detach;
         this.jetStream = jetStream;
         this.monitor = new JetStreamMonitor(jetStream, cluster, latencies, settings);
@@ -78,12 +81,14 @@ final class JetStreamPart {
         LatencyHistograms latencies = new LatencyHistograms();
         JetStreamOptions plain = options(identity, options, memory);
         StoreKeys keys = options.jetStream().encryption().keys(new SecureRandom());
-        describe(log, plain, keys);
+        ArchivePart archive = new ArchivePart(options, memory.archiveCache());
+        describe(log, plain, keys, archive);
         try {
             Files.createDirectories(plain.storeDirectory());
             Disk disk = EncryptedDisk.of(new FailStopDisk(plain.disk()), plain.storeDirectory(), keys);
             JetStreamOptions own = plain.toBuilder()
                     .disk(disk)
+                    .archive(archive.archive())
                     .latencies(latencies.recorders())
                     .systemAccount(broker.accounts().system().name())
                     .region(Objects.requireNonNullElse(broker.regions().own(), ""))
@@ -114,6 +119,7 @@ final class JetStreamPart {
                     options.jetStream(),
                     cluster,
                     latencies,
+                    archive,
                     () -> listeners.forEach(broker.accounts()::removeListener));
         } catch (IOException e) {
             throw new Node.FatalException("Can't start JetStream: could not create storage directory - " + e);
@@ -156,18 +162,20 @@ final class JetStreamPart {
                         next.limits().defaultMaxConsumers(),
                         batches(next.batches())));
         monitor.reload(next);
+        archive.reload(next.archive());
         if (cluster != null) {
             cluster.reload(next);
         }
     }
 
-    private static void describe(ServerLog log, JetStreamOptions options, StoreKeys keys) {
+    private static void describe(ServerLog log, JetStreamOptions options, StoreKeys keys, ArchivePart archive) {
         log.info("---------------- JETSTREAM ----------------");
         log.info("  Strict:          " + options.strict());
         log.info("  Max Memory:      " + size(options.maxMemory()));
         log.info("  Max Storage:     " + size(options.maxStorage()));
         log.info("  Loops:           " + options.loops());
         log.info("  Store Directory: \"" + options.storeDirectory() + "\"");
+        log.info("  Archive:         " + archive.location());
         log.info("  Sync:            "
                 + (options.syncAlways()
                         ? "before each acknowledgement"

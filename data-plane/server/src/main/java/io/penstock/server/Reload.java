@@ -224,6 +224,7 @@ record Reload(List<String> changes, boolean auth) {
         if (!old.encryption().equals(next.encryption())) {
             throw new ConfigException(null, REFUSED + "JetStreamKey, JetStreamOldKey or JetStreamCipher");
         }
+        requireSame("JetStreamArchive", archiveLocation(old), archiveLocation(next));
         requireSame("JetStreamUniqueTag", old.uniqueTag(), next.uniqueTag());
         requireSame(
                 "JetStreamReplaceAfter", Durations.format(old.replaceAfter()), Durations.format(next.replaceAfter()));
@@ -232,6 +233,10 @@ record Reload(List<String> changes, boolean auth) {
         requireSame("SyncAlways", old.syncAlways(), next.syncAlways());
         requireSame("SyncInterval", Durations.format(old.syncInterval()), Durations.format(next.syncInterval()));
         requireSame("JetStreamRequestQueueLimit", old.queues(), next.queues());
+    }
+
+    private static String archiveLocation(JetStreamSettings settings) {
+        return settings.archive() == null ? null : settings.archive().location();
     }
 
     private static void jetStream(JetStreamSettings old, JetStreamSettings next, List<String> changes) {
@@ -247,6 +252,9 @@ record Reload(List<String> changes, boolean auth) {
         changed("JetStream copy_rate", old.catchUp().copyRate(), next.catchUp().copyRate(), changes);
         changed("JetStream max_mem_store", old.maxMemory(), next.maxMemory(), changes);
         changed("JetStream max_file_store", old.maxStorage(), next.maxStorage(), changes);
+        if (!Objects.equals(old.archive(), next.archive())) {
+            changes.add("JetStream archive access");
+        }
         if (!old.limits().equals(next.limits()) || !old.batches().equals(next.batches())) {
             changes.add("JetStream limits");
         }

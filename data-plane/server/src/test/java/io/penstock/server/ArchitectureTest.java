@@ -34,6 +34,7 @@ class ArchitectureTest {
             "",
             ".monitor",
             ".metering",
+            ".archive",
             ".config",
             ".config.account",
             ".config.value",

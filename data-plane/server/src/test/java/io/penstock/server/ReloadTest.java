@@ -39,6 +39,21 @@ class ReloadTest {
     }
 
     @Test
+    void changesTheArchivesCredentialsButNotItsPlace() throws Exception {
+        String old = """
+                jetstream { archive { endpoint: "http://127.0.0.1:1", bucket: one, access_key: id, secret_key: hush } }
+                """;
+
+        assertThat(between(old, old).changes()).isEmpty();
+        assertThat(between(old, old.replace("hush", "other")).changes()).containsExactly("JetStream archive access");
+        for (String next : List.of(old.replace("one", "two"), "jetstream {}", "jetstream { archive { dir: d } }")) {
+            assertThatThrownBy(() -> between(old, next))
+                    .hasMessageContaining("not supported for JetStreamArchive")
+                    .hasMessageNotContaining("hush");
+        }
+    }
+
+    @Test
     void namesWhatChanged() throws Exception {
         Reload reload = between(
                 "port: 1\nmax_payload: 1MB",

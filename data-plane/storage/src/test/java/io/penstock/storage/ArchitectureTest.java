@@ -26,7 +26,7 @@ class ArchitectureTest {
     @Test
     void packagesUseOnlyThoseBelowThem() {
         var layers = layeredArchitecture().consideringOnlyDependenciesInLayers();
-        for (String name : List.of("store", "file", "block", "subject", "segment", "journal")) {
+        for (String name : List.of("store", "file", "block", "subject", "archive", "segment", "journal")) {
             layers = layers.layer(name).definedBy(ROOT + "." + name);
         }
         layers.layer("base")
@@ -40,7 +40,9 @@ class ArchitectureTest {
                 .whereLayer("block")
                 .mayOnlyBeAccessedByLayers("store", "file")
                 .whereLayer("segment")
-                .mayOnlyBeAccessedByLayers("store", "file", "subject")
+                .mayOnlyBeAccessedByLayers("store", "file", "subject", "archive")
+                .whereLayer("archive")
+                .mayOnlyBeAccessedByLayers("store", "file")
                 .whereLayer("subject")
                 .mayOnlyBeAccessedByLayers("store", "file", "block")
                 .check(CLASSES);

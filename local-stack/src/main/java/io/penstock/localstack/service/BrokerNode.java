@@ -61,6 +61,7 @@ public final class BrokerNode implements Service {
                 }
                 jetstream {
                   store_dir: "%s"
+                  archive { dir: "%s" }
                   unique_tag: "az:"
                   domain: %s
                 }
@@ -78,6 +79,7 @@ public final class BrokerNode implements Service {
                         ports().monitor(),
                         ports().websocket(),
                         folder.resolve("store"),
+                        stack.home().data("archive").resolve(region().name()),
                         Stack.DOMAIN,
                         cluster() + gateway() + leafNodes(),
                         folder.resolve("accounts"),

@@ -77,7 +77,7 @@ public final class NodeStorage {
         NodeJournal opener = new NodeJournal(disk, directory, journalOptions, events, member);
         journal = opener.open();
         setAside = opener.setAside();
-        storeOptions = StoreOptions.DEFAULT.withIndexBytes(options.indexBytes());
+        storeOptions = StoreOptions.DEFAULT.withIndexBytes(options.indexBytes()).withArchive(options.archive());
         List<GroupHost> loops = hosts.all();
         int logs = Math.max(loops.size(), SoloStorage.existing(disk, directory, journal));
         for (int i = 0; i < logs; i++) {

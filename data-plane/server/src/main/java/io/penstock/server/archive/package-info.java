@@ -1,2 +1,2 @@
-/** The S3 implementation of the archive's object store. */
+/** The archive's S3 store and its metrics. */
 package io.penstock.server.archive;

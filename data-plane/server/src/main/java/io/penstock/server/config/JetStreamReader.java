@@ -69,6 +69,7 @@ final class JetStreamReader extends BlockReader {
                 draft.cipher = cipher(value);
                 cipher = value;
             }
+            case "archive" -> draft.archive = ArchiveReader.read(value, problems);
             case "limits" -> new LimitsReader().readAll(Values.block("JetStreamLimits", value));
             default -> {
                 return withoutEffect(key, value);
@@ -257,6 +258,7 @@ final class JetStreamReader extends BlockReader {
         StoreCipher cipher = StoreCipher.AES;
         String key = "";
         String previousKey = "";
+        ArchiveSettings archive;
 
         /** As on nats-server, a bound that is not above 0 stands for the default. */
         private JetStreamSettings.Queues queues() {
@@ -285,7 +287,8 @@ final class JetStreamReader extends BlockReader {
                     new JetStreamSettings.Batches(batchPerStream, batchTotal, batchMessages, batchTimeout),
                     queues(),
                     new JetStreamSettings.CatchUp(logRetention, copyRate),
-                    new JetStreamSettings.Encryption(cipher, key, previousKey));
+                    new JetStreamSettings.Encryption(cipher, key, previousKey),
+                    archive);
         }
     }
 }

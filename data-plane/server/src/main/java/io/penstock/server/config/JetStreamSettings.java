@@ -21,6 +21,7 @@ import java.time.Duration;
  * @param replaceAfter how long a node may be offline before its replicas are rebuilt elsewhere
  * @param loops threads that run streams and consumers; 0 takes their number from the cores
  * @param encryption of everything in the store
+ * @param archive null when the block names none
  */
 public record JetStreamSettings(
         Path storeDirectory,
@@ -37,7 +38,8 @@ public record JetStreamSettings(
         Batches batches,
         Queues queues,
         CatchUp catchUp,
-        Encryption encryption) {
+        Encryption encryption,
+        ArchiveSettings archive) {
     public static final int DEFAULT_MAX_CONSUMERS = 1_000;
     public static final Duration DEFAULT_REPLACE_AFTER = Duration.ofMinutes(15);
     public static final Duration DEFAULT_SYNC_INTERVAL = Duration.ofMinutes(2);

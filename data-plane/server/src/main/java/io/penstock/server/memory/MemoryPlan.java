@@ -38,6 +38,11 @@ public record MemoryPlan(long limit, long heap, long direct) {
         return share(12, 8);
     }
 
+    /** Heap for archived messages. It comes out of the unbudgeted third, and only once they are read. */
+    public long archiveCache() {
+        return share(8, 6);
+    }
+
     /** Heap for connections and subscriptions. The broker takes half as much again for its caches. */
     public long subscriptions() {
         return share(8, 4);

@@ -6,6 +6,7 @@ import io.penstock.jetstream.StorageFigures;
 import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.jetstream.cluster.balance.BalancerStatus;
 import io.penstock.server.metrics.LatencyHistograms;
+import io.penstock.storage.archive.ObjectArchive;
 import java.util.List;
 
 /** JetStream as monitoring sees it. Methods may be called from any thread and may take a moment. */
@@ -88,6 +89,9 @@ public interface JetStreamSource {
 
     /** JetStream's use of the heap; sizes in bytes. */
     record Memory(MemoryLedger ledger, long indexBudget, long indexUsed) {}
+
+    /** Null when the node has none. */
+    ObjectArchive archive();
 
     /** How the files fare. */
     StorageFigures storage();

@@ -11,6 +11,7 @@ import io.penstock.claims.RateLimits;
 import io.penstock.consensus.link.VersionRange;
 import io.penstock.jetstream.CatchUpFigures;
 import io.penstock.jetstream.StorageFigures;
+import io.penstock.server.archive.ArchiveMetrics;
 import io.penstock.server.memory.MemoryPlan;
 import io.penstock.server.metering.MeteringFigures;
 import io.penstock.server.metrics.Scrape;
@@ -38,6 +39,7 @@ final class Metrics {
         if (jetStream != null) {
             metrics.jetStream(jetStream);
             BalancerMetrics.write(metrics.scrape, jetStream.balancer());
+            ArchiveMetrics.write(metrics.scrape, jetStream.archive());
         }
         MeteringFigures metering = source.metering();
         if (metering != null) {

@@ -6,7 +6,7 @@ import java.io.OutputStream;
 import java.util.List;
 
 /** Immutable objects with names such as {@code folder/name}. Thread-safe. Every call blocks, so no loop may make one. */
-public interface ObjectStore extends AutoCloseable {
+public interface ObjectStore {
     /** Produces an object's bytes. The store calls it at most once, on the caller's thread. */
     interface Content {
         void writeTo(OutputStream out) throws IOException;
@@ -31,7 +31,4 @@ public interface ObjectStore extends AutoCloseable {
 
     /** Deleting a missing object succeeds. */
     void delete(String name) throws IOException;
-
-    @Override
-    default void close() {}
 }

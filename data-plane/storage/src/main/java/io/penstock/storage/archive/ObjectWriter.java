@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
@@ -72,7 +73,7 @@ final class ObjectWriter {
         if (message.sequence() < nextSequence || message.sequence() > last) {
             throw new IOException("message " + message.sequence() + " is outside " + nextSequence + " to " + last);
         }
-        byte[] head = RecordFormat.head(message, recordChecksum);
+        byte[] head = head(message);
         byte[] payload = message.payload();
         int length = head.length + payload.length;
         if (records > 0 && length > frame.length - used) {
@@ -89,6 +90,18 @@ final class ObjectWriter {
         System.arraycopy(payload, 0, frame, used + head.length, payload.length);
         used += length;
         records++;
+    }
+
+    private byte[] head(StoredMessage message) {
+        int headers = message.headers().length;
+        int payload = message.payload().length;
+        byte[] body = message.payload();
+        if (headers > 0) {
+            body = Arrays.copyOf(message.headers(), headers + payload);
+            System.arraycopy(message.payload(), 0, body, headers, payload);
+        }
+        return RecordFormat.head(
+                message.sequence(), message.timestampNanos(), message.subject(), body, 0, headers, headers, payload, recordChecksum);
     }
 
     private void endFrame(OutputStream out) throws IOException {

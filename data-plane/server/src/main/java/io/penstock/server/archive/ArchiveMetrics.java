@@ -1,4 +1,4 @@
-package io.penstock.server.monitor;
+package io.penstock.server.archive;
 
 import io.penstock.server.metrics.Scrape;
 import io.penstock.storage.archive.CountedObjects;
@@ -6,10 +6,10 @@ import io.penstock.storage.archive.ObjectArchive;
 import java.util.Locale;
 
 /** The metrics of a node that has an archive. */
-final class ArchiveMetrics {
+public final class ArchiveMetrics {
     private ArchiveMetrics() {}
 
-    static void write(Scrape scrape, ObjectArchive archive) {
+    public static void write(Scrape scrape, ObjectArchive archive) {
         if (archive == null) {
             return;
         }

@@ -1,0 +1,51 @@
+package io.penstock.server.config;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ArchiveReaderTest {
+    private static final String BUCKET = "endpoint: 'http://127.0.0.1:1/', bucket: b, access_key: id, secret_key: hush";
+
+    @TempDir
+    private Path directory;
+
+    private ArchiveSettings read(String block) throws Exception {
+        Path file = Files.writeString(directory.resolve("test.conf"), "jetstream { archive { " + block + " } }");
+        return Configuration.load(Flags.parse(List.of("-c", file.toString())), _ -> null).options().jetStream().archive();
+    }
+
+    @Test
+    void readsAFolderOrABucket() throws Exception {
+        assertThat(read("dir: shared")).isEqualTo(new ArchiveSettings.Folder(Path.of("shared")));
+        assertThat(read(BUCKET)).hasToString("http://127.0.0.1:1/b/");
+        for (String prefix : List.of("x/eu-1", "/x/eu-1/")) {
+            assertThat(read(BUCKET + ", prefix: '" + prefix + "'")).hasToString("http://127.0.0.1:1/b/x/eu-1/");
+        }
+    }
+
+    @Test
+    void namesWhatIsWrongAndShowsNoSecret() {
+        refuses("", "archive has no endpoint");
+        refuses("dir: ''", "dir must name a folder");
+        refuses(BUCKET + ", dir: d", "dir cannot be combined");
+        refuses(BUCKET + ", buckit: b", "unknown field \"buckit\"");
+        refuses(BUCKET + ", prefix: 'a/../b'", "prefix must look like");
+        refuses(BUCKET + ", ca_file: '" + directory.resolve("none") + "'", "ca_file cannot be used");
+        refuses(BUCKET.replace("hush", "''"), "archive has no secret_key");
+        refuses(BUCKET.replace("id", "123"), "access_key must be a string");
+        refuses(BUCKET.replace(": b", ": 's3://b/c'"), "bucket must be a bucket's name");
+        refuses(BUCKET.replace("http://", ""), "endpoint must look like");
+        refuses(BUCKET.replace("//", "//id:hush@"), "endpoint must look like");
+        refuses(BUCKET.replace(":1/", ":65536"), "endpoint must look like");
+    }
+
+    private void refuses(String block, String problem) {
+        assertThatThrownBy(() -> read(block)).hasMessageContaining(problem).hasMessageNotContaining("hush");
+    }
+}
