@@ -40,6 +40,7 @@ class ArchitectureTest {
             ".api.consumer",
             ".api.request",
             ".host",
+            ".archive",
             ".sourcing",
             ".schedule",
             ".backup",

@@ -24,6 +24,7 @@ import io.penstock.jetstream.node.ClusterNode;
 import io.penstock.jetstream.repair.GroupSnapshots;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.storage.StorageMetrics;
+import io.penstock.storage.archive.TestingObjects;
 import io.penstock.storage.cache.IndexMemory;
 import io.penstock.storage.disk.TestingDisk;
 import io.penstock.storage.store.CopyThrottle;
@@ -90,6 +91,7 @@ final class TestingMembers {
             JetStreamOptions.Builder builder = JetStreamOptions.builder(Path.of("unused"), name)
                     .clusterName("C")
                     .systemAccount("SYS")
+                    .archive(objects.archive(16 << 20))
                     .maxStorage(limits.storage())
                     .maxMemory(limits.memory());
             if (memoryBudgets.containsKey(name)) {
@@ -175,7 +177,7 @@ final class TestingMembers {
 
         private HostedGroup create(String name, String logName, List<String> voters) {
             StoreDirectory stores =
-                    StoreDirectory.open(disks.get(member.name), Path.of("/groups/" + name), SMALL, metrics);
+                    StoreDirectory.open(disks.get(member.name), Path.of("/groups/" + name), SMALL.withArchive(host.options().archive()), metrics);
             GroupSnapshots snapshots = new GroupSnapshots(stores.transfer(), CopyThrottle.unlimited());
             stores.chunkManifestsWhen(host::mayChunkManifests);
             RaftGroup log = member.raft.open(logName, host.loop(), voters, snapshots);
@@ -198,6 +200,9 @@ final class TestingMembers {
 
         private static void checkpoint(RaftGroup log, StoreDirectory stores, Set<Checkpointed> parts) {
             log.beginCheckpoint(index -> {
+                if (index < 0) {
+                    return;
+                }
                 try {
                     log.force();
                     for (Checkpointed part : List.copyOf(parts)) {
@@ -239,6 +244,10 @@ final class TestingMembers {
     final TestingRouter system = new TestingRouter();
     final InternalClient client = router.client("outside");
     final StorageMetrics metrics = new StorageMetrics();
+
+    /** The object store that all nodes share. */
+    final TestingObjects objects = new TestingObjects();
+
     final Map<String, TestingDisk> disks = new TreeMap<>();
     final Map<String, Member> members = new TreeMap<>();
     final Map<String, List<String>> tags = new TreeMap<>();
@@ -336,6 +345,14 @@ final class TestingMembers {
     void checkpoint(String name, String group) {
         members.get(name).checkpoints.get(group).run();
         nodes.run(SECOND);
+    }
+
+    /** Lets time pass, with a checkpoint of each group on each node each second. */
+    void runWithCheckpoints(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            members.values().forEach(member -> member.checkpoints.values().forEach(Runnable::run));
+            nodes.run(SECOND);
+        }
     }
 
     void isolate(String name) {

@@ -71,7 +71,7 @@ final class TestingNode {
     }
 
     final TestingGroupLoop loop = new TestingGroupLoop(1_800_000_000_000_000_000L);
-    private final TestingLoops loops = new TestingLoops(loop, 1);
+    final TestingLoops loops = new TestingLoops(loop, 1);
 
     /** One solo log and what survives a crash with it. */
     record Solo(TestingLog log, TestingStoreFactory stores, Set<Checkpointed> parts) {}

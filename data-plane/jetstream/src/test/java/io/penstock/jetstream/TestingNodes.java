@@ -58,6 +58,7 @@ final class TestingNodes {
     /** One node's present life. */
     final class Node {
         final String name;
+        final TestingLoops loops;
         final GroupHosts hosts;
 
         /** Of the first group. */
@@ -76,7 +77,8 @@ final class TestingNodes {
             this.name = name;
             JetStreamOptions options =
                     JetStreamOptions.builder(Path.of("unused"), name).archive(misdirected.getOrDefault(name, objects).archive(16 << 20)).build();
-            hosts = new TestingLoops(cluster.loop(name), cluster.seed()).hosts(options, name.hashCode(), true);
+            loops = new TestingLoops(cluster.loop(name), cluster.seed());
+            hosts = loops.hosts(options, name.hashCode(), true);
             for (GroupHost host : hosts.all()) {
                 views.add(new TestingView(TestingNodes.this, name, host));
                 host.join(views.getLast());

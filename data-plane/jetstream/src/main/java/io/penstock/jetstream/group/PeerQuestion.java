@@ -40,7 +40,9 @@ public record PeerQuestion(Kind kind, String group, long stream, long number, St
         /** The ids of the streams that wait for a copy. */
         WANTED(10, false),
         /** Which messages of the stream are damaged; the sequences in question follow the file. */
-        DAMAGED(11, false);
+        DAMAGED(11, false),
+        /** Whether the node finds the object that the file names. Needs cluster version 5. */
+        ARCHIVE_PROBE(12, false);
 
         private final int code;
         private final boolean aboutMove;

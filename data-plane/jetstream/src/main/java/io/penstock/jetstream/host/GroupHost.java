@@ -102,7 +102,8 @@ public final class GroupHost {
                         api.assigned(account(assignment.account()), assignment, stream, refused),
                 hosts.accounts(),
                 hosts.groups(),
-                hosts.repairCounts());
+                hosts.repairCounts(),
+                hosts.archiveJobs());
         HostedGroup group = new HostedGroup(GroupName.of(name, options().serverName()), services, log, stores, parts);
         groups.put(name, group);
         hosts.groups().add(group);

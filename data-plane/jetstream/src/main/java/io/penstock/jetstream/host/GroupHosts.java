@@ -6,6 +6,7 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.Accounts;
 import io.penstock.jetstream.account.Census;
+import io.penstock.jetstream.archive.ArchiveJobs;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.loop.LoopContext;
@@ -34,6 +35,7 @@ public final class GroupHosts {
     private final Accounts accounts;
     private final GroupRegistry groups;
     private final RepairCounts repairCounts = new RepairCounts();
+    private final ArchiveJobs archiveJobs = new ArchiveJobs();
 
     /** By index, the control loop first. */
     private final List<GroupHost> hosts = new ArrayList<>();
@@ -222,6 +224,10 @@ public final class GroupHosts {
     /** How often replicas had to be repaired. */
     public RepairCounts repairCounts() {
         return repairCounts;
+    }
+
+    public ArchiveJobs archiveJobs() {
+        return archiveJobs;
     }
 
     /** Called on the control loop. */

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.host;
 
 import io.penstock.jetstream.account.Accounts;
+import io.penstock.jetstream.archive.ArchiveJobs;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.PendingRequests;
 import io.penstock.jetstream.loop.LoopContext;
@@ -25,4 +26,5 @@ record GroupServices(
         AssignmentReplies replies,
         Accounts accounts,
         GroupRegistry groups,
-        RepairCounts repairCounts) {}
+        RepairCounts repairCounts,
+        ArchiveJobs archiveJobs) {}

@@ -2,6 +2,8 @@ package io.penstock.jetstream.host;
 
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.ReplicatedLog;
+import io.penstock.jetstream.account.Resources;
+import io.penstock.jetstream.archive.Archiver;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.CheckpointParts;
 import io.penstock.jetstream.group.GroupApplier;
@@ -41,6 +43,7 @@ public final class HostedGroup {
     private final Exporter exporter;
     private final Repairs repairs;
     private final ReplicaComparison comparison;
+    private final Archiver archiver;
     private final QuorumWatch quorum;
     private final StoreFactory stores;
     private final CheckpointParts parts;
@@ -70,6 +73,12 @@ public final class HostedGroup {
         this.exporter = new Exporter(applier, leaders, reconciler);
         this.repairs = new Repairs(applier, registry, counts, leaders::reconfigured);
         this.comparison = new ReplicaComparison(applier, registry, counts, repairs::diverged);
+        this.archiver = new Archiver(
+                applier,
+                registry,
+                parts,
+                services.archiveJobs(),
+                account -> Resources.archiveFull(services.streams().apply(account).context()));
         this.quorum = new QuorumWatch(
                 applier, account -> services.streams().apply(account).context().advisories());
         applier.streams().storedBytes().reportTo(new NodeUsage(services.accounts()), services.loop()::defer);
@@ -88,6 +97,7 @@ public final class HostedGroup {
     /** Puts what is gathered into the log; nothing comes after. */
     void stop() {
         applier.stop();
+        archiver.stop();
         quorum.stop();
         leaders.flush();
     }
@@ -102,7 +112,7 @@ public final class HostedGroup {
     }
 
     private List<LeaderTask> tasks() {
-        return List.of(reconciler, comparison);
+        return List.of(reconciler, comparison, archiver);
     }
 
     private void closeStreams() {
@@ -156,6 +166,9 @@ public final class HostedGroup {
 
     /** Answers another replica, or the group that a stream moves to or comes from. */
     CompletionStage<byte[]> answer(PeerQuestion question) {
+        if (question.kind() == PeerQuestion.Kind.ARCHIVE_PROBE) {
+            return archiver.answerProbe(question.file());
+        }
         return question.kind().aboutMove()
                 ? exporter.answer(question)
                 : RepairRequests.answer(applier, repairs, comparison, question);
@@ -320,6 +333,12 @@ public final class HostedGroup {
                 solo.added(HostedGroup.this, stream);
             }
             reconciler.arrived(stream);
+            archiver.configured(stream);
+        }
+
+        @Override
+        public void streamReconfigured(StreamMachine stream) {
+            archiver.configured(stream);
         }
 
         @Override
@@ -329,6 +348,7 @@ public final class HostedGroup {
                 solo.removed(HostedGroup.this, stream);
             }
             leaders.removed(stream);
+            archiver.removed(stream);
         }
 
         @Override

@@ -8,6 +8,7 @@ import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.StreamSet;
 import io.penstock.jetstream.stream.GroupStreams;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -160,7 +161,7 @@ final class AssignmentRecords {
             return;
         }
         String name = stream.config().name();
-        group.propose(RecordType.STREAM_DELETE, stream.id(), new byte[0], new Waiter() {
+        group.propose(RecordType.STREAM_DELETE, stream.id(), StreamSet.deletionOf(stream), new Waiter() {
             @Override
             public void applied(ApplyResult result) {
                 removing.remove(generation);

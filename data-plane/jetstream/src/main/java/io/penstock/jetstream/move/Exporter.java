@@ -49,7 +49,7 @@ public final class Exporter {
                 leader.passedOn(question.rest());
                 yield CompletableFuture.completedFuture(new byte[] {PublishForwarder.TAKEN});
             }
-            case DESCRIBE, READ, CHECKED, REPAIR, WANTED, DAMAGED ->
+            case DESCRIBE, READ, CHECKED, REPAIR, WANTED, DAMAGED, ARCHIVE_PROBE ->
                 throw new IllegalArgumentException("no question of a move");
         };
     }

@@ -20,7 +20,7 @@ public final class RepairRequests {
                 yield CompletableFuture.completedFuture(new byte[0]);
             }
             case DESCRIBE, READ -> copy(group, repairs.copies(), question);
-            case MESSAGES, FENCE, REST, ARRIVED, PASS_ON ->
+            case MESSAGES, FENCE, REST, ARRIVED, PASS_ON, ARCHIVE_PROBE ->
                 throw new IllegalArgumentException("no question of a repair");
         };
     }

@@ -27,7 +27,7 @@ public enum Phase {
     /** Whether a record of this type is applied in this phase. */
     boolean takes(RecordType type) {
         return switch (type) {
-            case STREAM_DELETE, FENCE, UNFENCE -> true;
+            case STREAM_DELETE, FENCE, UNFENCE, ARCHIVE -> true;
             case STREAM_UPDATE, MESSAGES_LOST -> this != IMPORTING;
             case IMPORT, IMPORT_END -> this == IMPORTING;
             default -> this == SERVING;

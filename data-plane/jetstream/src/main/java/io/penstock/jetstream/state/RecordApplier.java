@@ -1,6 +1,7 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.ApplyResult.Status;
+import io.penstock.jetstream.state.archive.ArchiveRecord;
 import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.consumer.ProducerSequences;
 import io.penstock.protocol.SubjectFilter;
@@ -64,6 +65,12 @@ public final class RecordApplier {
             case CONSUMER_PAUSE -> pause(consumers, in.text(), in.varint());
             case TICK, TICK_V2 -> expire(stream, now, type == RecordType.TICK, in.hasMore() ? (int) in.varint() : 0);
             case MESSAGES_LOST -> lose(stream, in);
+            case ARCHIVE -> {
+                boolean accepted = ArchiveRecord.apply(stream.archive(), in);
+                stream.messages().touched();
+                stream.listener().archiveChanged();
+                yield Status.found(accepted);
+            }
             case ADOPT -> {
                 stream.place(stream.placement().assigned(in.varint(), in.varint()));
                 yield new ApplyResult.Stream(stream);

@@ -15,7 +15,7 @@ public enum RecordType {
     STREAM_CREATE(1),
     /** Replaces a stream's configuration. Body: configuration. */
     STREAM_UPDATE(2),
-    /** Removes a stream and everything in it. */
+    /** Removes a stream and everything in it. Body: account and folder of its archive, if it has one. */
     STREAM_DELETE(3),
     /** Stores a message. Body: subject, length of headers, headers, payload. */
     PUBLISH(4),
@@ -73,7 +73,9 @@ public enum RecordType {
     /** Fires schedules, or sets when they are due. Body: see {@link ScheduleRecord}. */
     SCHEDULED(31),
     /** Stores a message unless its producer sequence was stored before. Body: producer sequence, then as {@link #PUBLISH_V2}. */
-    PUBLISH_ONCE(40);
+    PUBLISH_ONCE(40),
+    /** Changes the map of archived objects. Needs cluster version 5. Body: see {@code ArchiveRecord}. */
+    ARCHIVE(41);
 
     private static final RecordType[] BY_CODE = new RecordType[64];
 

@@ -17,6 +17,52 @@ import java.util.function.Consumer;
  * whose messages are not kept, only the consumers are written.
  */
 record StateEncoding(StreamMessages messages, ConsumerTable consumers, DedupeWindow dedupe, Retention retention) {
+    /** The checkpoints of the first release: without generation and version. */
+    static final int FIRST_FORMAT = 1;
+
+    private static final int FORMAT = 2;
+
+    /** As {@link #FORMAT}, with a {@link FeatureState} behind the rolling checksum. */
+    private static final int FEATURE_FORMAT = 3;
+
+    /** As {@link #FEATURE_FORMAT}, with the archive's map before the features. */
+    private static final int ARCHIVE_FORMAT = 4;
+
+    static int readFormat(long stream, ByteReader in) {
+        int format = in.u8();
+        if (format < FIRST_FORMAT || format > ARCHIVE_FORMAT) {
+            throw new IllegalStateException("checkpoint of stream " + stream + " has format " + format
+                    + ", this version reads format " + ARCHIVE_FORMAT + "; start the version that wrote it");
+        }
+        return format;
+    }
+
+    /** The oldest format that holds the present state. */
+    int checkpointFormat(boolean withMessages) {
+        if (messages.archive().exists()) {
+            return ARCHIVE_FORMAT;
+        }
+        return withMessages && !messages.features().isEmpty() ? FEATURE_FORMAT : FORMAT;
+    }
+
+    Consumer<ByteWriter> freezeCheckpoint(int format, boolean withMessages) {
+        Consumer<ByteWriter> frozen = freeze(withMessages);
+        if (format >= FEATURE_FORMAT) {
+            frozen = messages.features().freeze().andThen(frozen);
+        }
+        return format >= ARCHIVE_FORMAT ? messages.archive().freeze().andThen(frozen) : frozen;
+    }
+
+    void decodeCheckpoint(int format, ByteReader in, boolean withMessages) {
+        if (format >= ARCHIVE_FORMAT) {
+            messages.archive().decode(in);
+        }
+        if (format >= FEATURE_FORMAT) {
+            messages.features().decode(in);
+        }
+        decode(in, withMessages);
+    }
+
     /** Takes time in proportion to the pages of the tables. The answer encodes the state of now, on any thread. */
     Consumer<ByteWriter> freeze(boolean withMessages) {
         Consumer<ByteWriter> frozen = consumers.freeze(withMessages);

@@ -31,6 +31,9 @@ public interface StreamEvents {
     /** Many messages went at once. */
     default void purged() {}
 
+    /** The archived share of the stream may have changed. */
+    default void archiveChanged() {}
+
     /** A consumer came into being, and its start is known. */
     default void consumerAdded(ConsumerState state) {}
 

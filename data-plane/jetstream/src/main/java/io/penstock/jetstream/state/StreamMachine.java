@@ -1,6 +1,7 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.consensus.Checkpointed;
+import io.penstock.jetstream.state.archive.ArchiveMap;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ConsumerTable;
 import io.penstock.jetstream.state.consumer.StartSearches;
@@ -39,14 +40,6 @@ import java.util.function.Supplier;
 public final class StreamMachine implements Checkpointed {
     /** The limit that a leader gives its ticks. */
     public static final int EXPIRED_PER_TICK = 500;
-
-    private static final int FORMAT = 2;
-
-    /** As {@link #FORMAT}, with a {@link FeatureState} behind the rolling checksum. */
-    private static final int FEATURE_FORMAT = 3;
-
-    /** What the first release wrote: without generation and version. */
-    private static final int FIRST_FORMAT = 1;
 
     /** Heap of a stream without messages and consumers, its store apart. */
     private static final int FIXED_BYTES = 2_500;
@@ -223,6 +216,10 @@ public final class StreamMachine implements Checkpointed {
         return messages.sources();
     }
 
+    public ArchiveMap archive() {
+        return messages.archive();
+    }
+
     /** The bytes of the held messages that are in objects. Equal on all replicas; constant time. */
     public long archivedBytes() {
         return store.archivedBytes();
@@ -355,7 +352,7 @@ public final class StreamMachine implements Checkpointed {
         return placement.version();
     }
 
-    /** Whether it is on its way out of a backup: in the log, and not there for anybody. */
+    /** Whether it is being restored or is a tombstone: in the log, but invisible to clients. */
     public boolean isHidden() {
         return generation() == 0 && phase() == Phase.IMPORTING;
     }
@@ -371,24 +368,17 @@ public final class StreamMachine implements Checkpointed {
      */
     public static StreamMachine recover(long id, String account, StreamStore file, Supplier<StreamStore> memory) {
         ByteReader in = new ByteReader(file.checkpointAttachment());
-        int format = in.u8();
-        if (format < FIRST_FORMAT || format > FEATURE_FORMAT) {
-            throw new IllegalStateException("checkpoint of stream " + id + " has format " + format
-                    + ", this version reads format " + FEATURE_FORMAT + "; start the version that wrote it");
-        }
+        int format = StateEncoding.readFormat(id, in);
         long created = in.varint();
         StreamConfig config = JetStreamJson.readOwn(in.block(), StreamConfig.class);
         boolean inMemory = config.storage() == StorageType.MEMORY && memory != null;
         StreamMachine machine =
                 new StreamMachine(id, account, created, config, inMemory ? memory.get() : file, file, memory == null);
-        if (format != FIRST_FORMAT) {
+        if (format != StateEncoding.FIRST_FORMAT) {
             machine.placement = StreamPlacement.decode(in);
             machine.messages.rolling(in.varint());
         }
-        if (format == FEATURE_FORMAT) {
-            machine.features().decode(in);
-        }
-        machine.encoding.decode(in, !inMemory);
+        machine.encoding.decodeCheckpoint(format, in, !inMemory);
         machine.messages.checkpointed();
         return machine;
     }
@@ -400,12 +390,11 @@ public final class StreamMachine implements Checkpointed {
         StreamPlacement placed = placement;
         long rolling = messages.rolling();
         int capacity = (int) Math.min(1L << 30, 1024 + (long) consumers.size() * ENCODED_CONSUMER_BYTES);
-        boolean plain = isVolatile() || features().isEmpty();
-        Consumer<ByteWriter> state =
-                plain ? encoding.freeze(!isVolatile()) : features().freeze().andThen(encoding.freeze(true));
+        int format = encoding.checkpointFormat(!inMemory);
+        Consumer<ByteWriter> state = encoding.freezeCheckpoint(format, !inMemory);
         return () -> {
             ByteWriter out = new ByteWriter(capacity);
-            out.u8(plain ? FORMAT : FEATURE_FORMAT).varint(created).block(JetStreamJson.write(config));
+            out.u8(format).varint(created).block(JetStreamJson.write(config));
             placed.encode(out);
             state.accept(out.varint(rolling));
             return out.toBytes();
@@ -462,7 +451,7 @@ public final class StreamMachine implements Checkpointed {
         sum = (sum * 31 + state.bytes()) * 31 + state.firstSequence();
         sum = (sum * 31 + state.lastSequence()) * 31 + state.subjects();
         sum = (sum * 31 + version()) * 31 + phase().code();
-        return consumers.digest(features().digest(sum));
+        return consumers.digest(features().digest(archive().digest(sum)));
     }
 
     /** A number that two equal states share: state, messages and consumers. */
@@ -522,6 +511,7 @@ public final class StreamMachine implements Checkpointed {
         long indexes = dedupe.memoryBytes()
                 + messages.expiry().memoryBytes()
                 + lost().memoryBytes()
+                + archive().memoryBytes()
                 + features().memoryBytes();
         long ofConsumers =
                 consumers.memoryBytes() + (long) consumers.size() * ENCODED_CONSUMER_BYTES + searches.memoryBytes();
@@ -530,7 +520,8 @@ public final class StreamMachine implements Checkpointed {
 
     /** Estimates the length of {@link #encodeWhole} and of the features' state. */
     long encodedBytes() {
-        return memoryBytes() - store.memoryBytes() - dedupe.memoryBytes() + dedupe.encodedBytes();
+        long notEncoded = store.memoryBytes() + archive().memoryBytes();
+        return memoryBytes() - notEncoded - dedupe.memoryBytes() + dedupe.encodedBytes();
     }
 
     /** By how much {@link #memoryBytes} will grow with a new consumer. */

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.archive.ArchiveMap;
 import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.header.MessageBytes;
@@ -37,6 +38,7 @@ final class StreamMessages {
     private final StreamStore store;
     private final boolean replicated;
     private final StartSearches searches;
+    private final ArchiveMap archive;
     private final ExpiryIndex expiry = new ExpiryIndex();
     private final LostSequences lost = new LostSequences();
 
@@ -57,6 +59,7 @@ final class StreamMessages {
         this.store = store;
         this.replicated = replicated;
         this.searches = searches;
+        this.archive = new ArchiveMap(store);
     }
 
     void configure(StreamConfig next) {
@@ -119,6 +122,9 @@ final class StreamMessages {
         if (replicated) {
             // Added, so that the order of removals between two messages is of no account.
             rolling = (rolling + Hashing.hash(sequence)) & Long.MAX_VALUE;
+        }
+        if (erase && archive.exists()) {
+            archive.erased(sequence);
         }
         expiry.removed(sequence);
         schedules.remove(sequence);
@@ -287,6 +293,10 @@ final class StreamMessages {
 
     LostSequences lost() {
         return lost;
+    }
+
+    ArchiveMap archive() {
+        return archive;
     }
 
     FeatureState features() {

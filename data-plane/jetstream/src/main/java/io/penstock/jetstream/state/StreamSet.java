@@ -2,6 +2,7 @@ package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.index.LongTable;
 import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
@@ -28,6 +29,8 @@ public final class StreamSet {
         void streamAdded(StreamMachine stream);
 
         void streamRemoved(StreamMachine stream);
+
+        default void streamReconfigured(StreamMachine stream) {}
 
         /** A stream cannot be opened, or cannot follow the log any more. */
         default void streamDamaged(long id, String reason) {}
@@ -171,6 +174,9 @@ public final class StreamSet {
             return check(index, in.varint(), (int) in.varint());
         }
         long id = in.varint();
+        if (type == RecordType.STREAM_DELETE && in.hasMore()) {
+            createTombstone(index * POSITIONS + position, now, in.text(), in.latin());
+        }
         Backlog backlog = backlogs.get(id);
         if (backlog != null) {
             if (type != RecordType.STREAM_DELETE) {
@@ -207,6 +213,7 @@ public final class StreamSet {
             return new ApplyResult.Refused(JsError.STREAM_STORE_FAILED.of(e.getMessage()));
         } finally {
             storedBytes.changed(stream);
+            stream.archive().recordApplied(index, type == RecordType.ARCHIVE);
         }
     }
 
@@ -215,6 +222,7 @@ public final class StreamSet {
             return applier.apply(type, stream, now, in);
         }
         int replicatedBefore = stream.replicatedConsumers();
+        StreamConfig config = stream.config();
         boolean hadWork = stream.hasWork();
         try {
             return applier.apply(type, stream, now, in);
@@ -222,6 +230,9 @@ public final class StreamSet {
             countReplicated(stream.replicatedConsumers() - replicatedBefore);
             if (type == RecordType.ADOPT && stream.generation() > 0) {
                 byGeneration.put(stream.generation(), stream);
+            }
+            if (!config.equals(stream.config())) {
+                listener.streamReconfigured(stream);
             }
             if (!hadWork && stream.hasWork()) {
                 listener.workPending(stream);
@@ -375,6 +386,36 @@ public final class StreamSet {
         supersede(machine);
         add(machine);
         return new ApplyResult.Stream(machine);
+    }
+
+    /** The body of a stream's {@link RecordType#STREAM_DELETE}. It names the archive, as a replay may not find the stream. */
+    public static byte[] deletionOf(StreamMachine stream) {
+        ByteWriter body = new ByteWriter(128);
+        if (stream.archive().exists() && !stream.archive().isTombstone()) {
+            body.text(stream.account()).latin(stream.archive().folder());
+        }
+        return body.toBytes();
+    }
+
+    /** Adds a hidden stream that remembers a deleted stream's folder. No client can use its name, which has a dot. */
+    private void createTombstone(long id, long now, String account, String folder) {
+        if (streams.containsKey(id) || backlogs.containsKey(id)) {
+            return;
+        }
+        StreamConfig config = StreamConfig.builder()
+                .name("deleted." + id)
+                .storage(StorageType.FILE)
+                .build();
+        try {
+            StreamStore store = stores.create(account, config.name(), id);
+            StreamMachine machine = new StreamMachine(id, account, now, config, store, store, replicated);
+            machine.place(new StreamPlacement(0, 0, Phase.IMPORTING, 0));
+            machine.archive().markTombstone(folder);
+            add(machine);
+        } catch (StorageException e) {
+            // The deletion must succeed on a full disk.
+            LOG.error("the objects of a deleted stream may remain in {}: {}", folder, e.getMessage());
+        }
     }
 
     private ApplyResult delete(StreamMachine stream) {

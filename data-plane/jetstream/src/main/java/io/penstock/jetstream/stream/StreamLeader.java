@@ -372,6 +372,11 @@ public final class StreamLeader implements StreamEvents {
     }
 
     @Override
+    public void archiveChanged() {
+        changed();
+    }
+
+    @Override
     public void purged() {
         changed();
         consumers.purged();

@@ -1,8 +1,8 @@
 package io.penstock.jetstream.api.catalog;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.broker.internal.InternalClient;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
@@ -11,6 +11,7 @@ import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.StreamSet;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
@@ -79,7 +80,7 @@ final class AccountPurge {
     /** Deletes the account's streams in one log, on its loop. {@code done} gets an error or null, on any thread. */
     private void purge(HostedGroup group, String account, Consumer<ApiError> done) {
         List<StreamMachine> streams = group.streams().all().stream()
-                .filter(stream -> stream.account().equals(account))
+                .filter(stream -> stream.account().equals(account) && !stream.archive().isTombstone())
                 .toList();
         try {
             group.streams().discardUnopened(account);
@@ -97,7 +98,7 @@ final class AccountPurge {
             return;
         }
         StreamMachine stream = streams.next();
-        group.context().propose(RecordType.STREAM_DELETE, stream.id(), new byte[0], new Waiter() {
+        group.context().propose(RecordType.STREAM_DELETE, stream.id(), StreamSet.deletionOf(stream), new Waiter() {
             @Override
             public void applied(ApplyResult result) {
                 if (result instanceof ApplyResult.Refused refused && !refused.equals(ApplyResult.GONE)) {

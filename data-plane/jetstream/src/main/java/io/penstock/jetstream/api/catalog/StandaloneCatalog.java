@@ -115,6 +115,11 @@ public final class StandaloneCatalog implements StreamCatalog {
 
     /** Answers the system account's requests until the subscription is closed. Any thread. */
     public InternalSubscription serveSystem(InternalClient system) {
-        return new AccountPurge(hosts, queue, system).serve();
+        InternalSubscription purges = new AccountPurge(hosts, queue, system).serve();
+        InternalSubscription archives = ArchiveRequests.serve(hosts, system);
+        return () -> {
+            purges.close();
+            archives.close();
+        };
     }
 }

@@ -17,6 +17,7 @@ import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.StreamSet;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.InvalidJsonException;
@@ -145,7 +146,7 @@ final class StandaloneChanges {
                     }
                     DeletionProtection.checkDelete(moved, stream.machine().config());
                     stream.group()
-                            .propose(RecordType.STREAM_DELETE, stream.id(), new byte[0], outcome(change, moved, () -> {
+                            .propose(RecordType.STREAM_DELETE, stream.id(), StreamSet.deletionOf(stream.machine()), outcome(change, moved, () -> {
                                 Responder.success(moved, DELETE);
                                 moved.account().advisories().stream("DELETED", name, "delete");
                             }));

@@ -2,10 +2,11 @@ package io.penstock.jetstream.api.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.InboundMessage;
-import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.broker.internal.InternalClient;
 import io.penstock.consensus.Replica;
 import io.penstock.jetstream.account.Advisories;
+import io.penstock.jetstream.api.catalog.ArchiveRequests;
 import io.penstock.jetstream.api.request.ClusterViews;
 import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.assignment.StreamAssignment;
@@ -70,6 +71,7 @@ public final class SystemApi {
 
     public void serve(InternalClient client) {
         heard = client;
+        subscriptions.add(ArchiveRequests.serve(host.hosts(), client));
         for (String area : List.of("META", "SERVER", "ACCOUNT")) {
             subscriptions.add(client.subscribe("$JS.API." + area + ".>", message -> receive(client, message)));
         }

@@ -1,0 +1,2 @@
+/** The leader's work on archived streams: it uploads, rewrites and deletes their objects. */
+package io.penstock.jetstream.archive;
