@@ -39,6 +39,15 @@ public abstract class Block {
 
     public abstract StoredMessage messageAt(int ordinal);
 
+    /** The record's time. Unlike {@link #timestampAt}, it throws for a damaged record. */
+    protected long verifiedTimestampAt(int ordinal) {
+        return messageAt(ordinal).timestampNanos();
+    }
+
+    protected boolean isDeleteMarker(int ordinal) {
+        return messageAt(ordinal).isDeleteMarker();
+    }
+
     /** The record's subject; null when both index and record are damaged. */
     public abstract String subjectAt(int ordinal);
 
@@ -121,7 +130,7 @@ public abstract class Block {
     }
 
     /** The ordinal behind the last record at or before {@code sequence}. */
-    final int end(long sequence) {
+    public final int end(long sequence) {
         return sequence >= last ? count : ceiling(sequence + 1);
     }
 

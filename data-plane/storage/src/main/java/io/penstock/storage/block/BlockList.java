@@ -85,7 +85,7 @@ public final class BlockList extends AbstractList<Block> implements RandomAccess
     }
 
     /** Place of the first block that may hold {@code sequence} or a later one. */
-    int placeFrom(long sequence) {
+    public int placeFrom(long sequence) {
         return Math.max(0, placeOf(sequence));
     }
 
@@ -122,6 +122,47 @@ public final class BlockList extends AbstractList<Block> implements RandomAccess
                     - block.liveBefore(block.ceiling(from));
         }
         return sum;
+    }
+
+    /** The counted bytes of a range, both ends included. */
+    long bytesBetween(long from, long to) {
+        long sum = 0;
+        for (int at = placeFrom(from); at < blocks.size() && blocks.get(at).base <= to; at++) {
+            Block block = blocks.get(at);
+            int start = block.ceiling(from);
+            int end = block.end(to);
+            sum += 2 * (end - start) > block.count
+                    ? block.liveBytes - bytesOf(block, 0, start) - bytesOf(block, end, block.count)
+                    : bytesOf(block, start, end);
+        }
+        return sum;
+    }
+
+    private static long bytesOf(Block block, int start, int end) {
+        long sum = 0;
+        for (int i = block.nextLive(start); i < end; i = block.nextLive(i + 1)) {
+            sum += block.sizeAt(i);
+        }
+        return sum;
+    }
+
+    /** The message with which the counted bytes from {@code from} on reach {@code bytes}; 0 when they do not. */
+    long reaching(long from, long bytes) {
+        long left = bytes;
+        for (int at = placeFrom(from); at < blocks.size(); at++) {
+            Block block = blocks.get(at);
+            if (block.base >= from && block.liveBytes < left) {
+                left -= block.liveBytes;
+                continue;
+            }
+            for (int i = block.nextLive(block.ceiling(from)); i < block.count; i = block.nextLive(i + 1)) {
+                left -= block.sizeAt(i);
+                if (left <= 0) {
+                    return block.sequenceAt(i);
+                }
+            }
+        }
+        return 0;
     }
 
     /** The sequence of the nth message from {@code from} on, counted from 1; 0 when there are fewer. */

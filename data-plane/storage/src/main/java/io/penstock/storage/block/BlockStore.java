@@ -153,6 +153,31 @@ public abstract class BlockStore implements StreamStore {
     }
 
     @Override
+    public long timestampOf(long sequence) {
+        Block block = blockOf(sequence);
+        int ordinal = block == null ? -1 : block.liveOrdinal(sequence);
+        return ordinal < 0 ? -1 : block.verifiedTimestampAt(ordinal);
+    }
+
+    @Override
+    public boolean isDeleteMarker(long sequence) {
+        Block block = blockOf(sequence);
+        int ordinal = block == null ? -1 : block.liveOrdinal(sequence);
+        return ordinal >= 0 && block.isDeleteMarker(ordinal);
+    }
+
+    @Override
+    public long bytesBetween(long from, long to) {
+        return misses(from, to) ? 0 : blocks.bytesBetween(from, to);
+    }
+
+    @Override
+    public long rangeEnd(long from, long wanted) {
+        long end = blocks.reaching(from, wanted);
+        return end == 0 ? last : end;
+    }
+
+    @Override
     public String subjectOf(long sequence) {
         Block block = blockOf(sequence);
         int ordinal = block == null ? -1 : block.liveOrdinal(sequence);

@@ -27,7 +27,11 @@ final class BlockLoader {
         int left = entries.size();
         for (Manifest.BlockEntry entry : entries) {
             FileBlock block = restore(store, entry);
-            if (!files.contains(entry.segmentName())) {
+            if (block instanceof HollowBlock hollow) {
+                entry.dataNames().stream()
+                        .filter(name -> !files.contains(name))
+                        .forEach(name -> hollow.reportDamage(store.directory.resolve(name)));
+            } else if (!files.contains(entry.segmentName())) {
                 store.context.events.damaged(
                         block.path.toString(), 0, "the file is missing; " + block.live + " messages");
                 block.sealed = true;
@@ -48,8 +52,14 @@ final class BlockLoader {
     }
 
     private static FileBlock restore(FileStreamStore store, Manifest.BlockEntry entry) {
-        StoreContext context = store.context;
-        FileBlock block = new FileBlock(store, context, store.directory, entry.id(), entry.base(), entry.isPacked());
+        FileBlock block = entry.hollow()
+                ? new HollowBlock(store, entry.id(), entry.base())
+                : new FileBlock(store, entry.id(), entry.base(), entry.isPacked());
+        fill(block, entry);
+        return block;
+    }
+
+    static void fill(FileBlock block, Manifest.BlockEntry entry) {
         block.last = entry.last();
         block.count = entry.count();
         block.length = entry.length();
@@ -64,7 +74,6 @@ final class BlockLoader {
         block.sealed = entry.sealed();
         block.indexed = entry.sealed();
         block.deleted = entry.deleted();
-        return block;
     }
 
     private static void checkLength(StoreContext context, FileBlock block) throws IOException {
@@ -133,9 +142,12 @@ final class BlockLoader {
         }
     }
 
-    /** Rebuilds those of a store's index files that are among {@code damaged}. */
+    /** Rebuilds those of a store's index files that are among {@code damaged}, and marks such outlines. */
     static void repairIndexes(FileStreamStore store, Set<Path> damaged) {
         for (Block each : store.blocks) {
+            if (each instanceof HollowBlock hollow && hollow.files().stream().anyMatch(damaged::contains)) {
+                hollow.damaged = true;
+            }
             if (each instanceof FileBlock block && block.sealed && damaged.contains(block.indexPath)) {
                 try {
                     reloadIndex(store, block);
@@ -162,6 +174,9 @@ final class BlockLoader {
             store.invalidateSubjects();
         }
         store.blocks.recount(block);
+        if (block instanceof HollowBlock hollow) {
+            store.archived.indexLoaded(hollow, store.blocks);
+        }
         store.readFailures.succeeded(block, ReadFailures.INDEX);
     }
 
@@ -170,7 +185,7 @@ final class BlockLoader {
         store.touch();
         store.context.events.damaged(
                 block.indexPath.toString(), 0, "the index cannot be read; made anew from the records");
-        BlockIndex index = BlockScan.scan(store, block);
+        BlockIndex index = block instanceof HollowBlock hollow ? hollow.readOutline().index() : BlockScan.scan(store, block);
         block.index(index);
         block.indexed = false;
         if (block.sealed) {

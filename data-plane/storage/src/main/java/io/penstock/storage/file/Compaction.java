@@ -5,6 +5,7 @@ import io.penstock.storage.block.Block;
 import io.penstock.storage.codec.LongList;
 import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.segment.BlockIndex;
+import io.penstock.storage.segment.Outline;
 import io.penstock.storage.segment.PackedOutput;
 import io.penstock.storage.segment.RecordFormat;
 import io.penstock.storage.segment.SegmentFiles;
@@ -17,7 +18,8 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Copies the live records of neighbouring sparse segments into a new one. Chosen and settled on the loop; the copy is
+ * Copies the live records of neighbouring sparse segments into a new one, or only their outlines into a hollow one.
+ * Chosen and settled on the loop; the copy is
  * made by the thread that writes the checkpoint. What is deleted meanwhile is marked when it is settled.
  */
 final class Compaction {
@@ -31,7 +33,7 @@ final class Compaction {
      * @param deleted the bitmap when the copy was chosen
      * @param inMemory the block's index when it has no file yet, otherwise null
      */
-    private record Source(FileBlock block, int count, long[] deleted, BlockIndex inMemory) {
+    private record Source(FileBlock block, int count, int held, long[] deleted, BlockIndex inMemory) {
         boolean live(int ordinal) {
             return deleted == null || (deleted[ordinal >>> 6] & (1L << ordinal)) == 0;
         }
@@ -72,7 +74,7 @@ final class Compaction {
         for (Block block : store.blocks) {
             FileBlock file = (FileBlock) block;
             boolean small = file.length < segmentBytes / 4 && file.indexBytes() < FileBlock.MOST_INDEX_BYTES / 4;
-            boolean candidate = file.sealed && file.indexed && (isSparse(file) || small);
+            boolean candidate = file.sealed && file.indexed && !store.archived.covers(file) && (isSparse(file) || small);
             boolean fits = candidate && run.takes(file, bytesLeft);
             if (fits && !run.indexTakes(file)) {
                 if (run.isWorthIt()) {
@@ -137,18 +139,20 @@ final class Compaction {
 
     /** A copy of these neighbours, compressed when the stream is. */
     static Compaction of(FileStreamStore store, List<FileBlock> run) {
+        return into(store, run, new FileBlock(store, store.takeBlockNumber(), run.getFirst().base, store.compresses()));
+    }
+
+    /** A hollow copy of these archived neighbours. */
+    static Compaction hollow(FileStreamStore store, List<FileBlock> run) {
+        return into(store, run, new HollowBlock(store, store.takeBlockNumber(), run.getFirst().base));
+    }
+
+    private static Compaction into(FileStreamStore store, List<FileBlock> run, FileBlock target) {
         List<Source> sources = new ArrayList<>();
-        FileBlock target = new FileBlock(
-                store,
-                store.context,
-                store.directory,
-                store.takeBlockNumber(),
-                run.getFirst().base,
-                store.compresses());
         for (FileBlock block : run) {
             block.erasedMeanwhile = new LongList();
             BlockIndex inMemory = block.loadedIndex() instanceof BlockIndex index ? index.snapshot() : null;
-            sources.add(new Source(block, block.count, block.shareDeleted(), inMemory));
+            sources.add(new Source(block, block.count, block.live, block.shareDeleted(), inMemory));
         }
         return new Compaction(store, sources, target);
     }
@@ -182,6 +186,34 @@ final class Compaction {
         copied = true;
     }
 
+    private void runHollow() throws IOException {
+        Outline merged = new Outline(target.base, sources.stream().mapToInt(Source::held).sum());
+        for (Source source : sources) {
+            Outline outline = outlineOf(source);
+            if (outline == null) {
+                unreadable = source.block;
+                return;
+            }
+            for (int i = 0; i < source.count; i++) {
+                if (source.live(i)) {
+                    merged.add(outline, i);
+                }
+            }
+        }
+        // The live bytes are set when the copy is settled.
+        BlockLoader.fill(target, merged.write(store.context.disk, store.directory, store.incarnation, target.id, 0));
+        copied = true;
+    }
+
+    /** Null when the segment's index is damaged. */
+    private Outline outlineOf(Source source) throws IOException {
+        if (source.block instanceof HollowBlock hollow) {
+            return hollow.readOutline();
+        }
+        BlockIndex index = source.inMemory != null ? source.inMemory : readIndex(source);
+        return index == null ? null : OutlineScan.of(source.block, index);
+    }
+
     private BlockIndex readIndex(Source source) throws IOException {
         byte[] encoded = SegmentFiles.readOrNull(store.context.disk, source.block.indexPath);
         return BlockIndex.decode(encoded, store.incarnation, source.block.id, source.count);
@@ -207,7 +239,10 @@ final class Compaction {
     void tryRun() {
         long needed = sources.stream().mapToLong(source -> source.block.length).sum();
         try {
-            if (store.context.disk.usableSpace(store.directory) >= needed + SPARE_BYTES) {
+            if (target instanceof HollowBlock) {
+                // It frees far more than it takes, so it needs no spare room.
+                runHollow();
+            } else if (store.context.disk.usableSpace(store.directory) >= needed + SPARE_BYTES) {
                 run();
             }
         } catch (IOException | RuntimeException e) {
@@ -263,7 +298,7 @@ final class Compaction {
     }
 
     List<Path> files() {
-        return List.of(target.path, target.indexPath);
+        return target.files();
     }
 
     /** Whether the very blocks that were copied are still there, side by side. */
@@ -290,7 +325,9 @@ final class Compaction {
             return;
         }
         try {
-            sources.forEach(this::eraseSince);
+            if (!(target instanceof HollowBlock)) {
+                sources.forEach(this::eraseSince);
+            }
         } catch (StorageException e) {
             // The segments stay as they are, and are chosen again.
             store.context.events.writeFailed(target.path.toString(), e);

@@ -18,11 +18,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 
 /** A block whose records lie in a segment file. */
-final class FileBlock extends Block {
+sealed class FileBlock extends Block permits HollowBlock {
     static final int MESSAGE_OVERHEAD = 30;
     static final int HEADERS_OVERHEAD = 4;
 
@@ -46,8 +47,8 @@ final class FileBlock extends Block {
     /** The file is missing or ends before the record does. */
     private static final int CUT = -2;
 
-    private final FileStreamStore store;
-    private final StoreContext context;
+    final FileStreamStore store;
+    final StoreContext context;
     private final CRC32C crc = new CRC32C();
     final long id;
     final Path path;
@@ -100,7 +101,7 @@ final class FileBlock extends Block {
     /** The file is compressed; it is never written to. */
     final boolean packed;
 
-    /** Bytes of the compressed file; 0 for a plain one. */
+    /** Bytes of the compressed file, or of a hollow block's files; 0 for a plain one. */
     int packedBytes;
 
     /** A message was erased that the compressed file still has: it is to be written anew. */
@@ -109,17 +110,25 @@ final class FileBlock extends Block {
     /** While a copy of the block is made, the sequences erased meanwhile; null otherwise. */
     LongList erasedMeanwhile;
 
-    /** How often a compressed copy could not be made. */
+    /** How often a compressed or hollow copy could not be made. */
     int packFailures;
 
-    FileBlock(FileStreamStore store, StoreContext context, Path directory, long id, long base, boolean packed) {
+    FileBlock(FileStreamStore store, long id, long base, boolean packed) {
+        this(store, id, base, packed, SegmentFiles.name(id, packed));
+    }
+
+    FileBlock(FileStreamStore store, long id, long base, boolean packed, String name) {
         super(base);
         this.store = store;
-        this.context = context;
+        this.context = store.context;
         this.id = id;
         this.packed = packed;
-        this.path = directory.resolve(SegmentFiles.name(id, packed));
-        this.indexPath = directory.resolve(SegmentFiles.indexName(id));
+        this.path = store.directory.resolve(name);
+        this.indexPath = store.directory.resolve(SegmentFiles.indexName(id));
+    }
+
+    List<Path> files() {
+        return List.of(path, indexPath);
     }
 
     void begin(long incarnation) {
@@ -300,7 +309,7 @@ final class FileBlock extends Block {
 
     /** Bytes the segment takes on the disk. */
     int fileBytes() {
-        return packed ? packedBytes : length;
+        return packedBytes > 0 ? packedBytes : length;
     }
 
     int unflushed() {
@@ -389,7 +398,7 @@ final class FileBlock extends Block {
         return BlockLoader.reloadIndex(store, this);
     }
 
-    private int position(int ordinal) {
+    int position(int ordinal) {
         return location(ordinal) >>> 1;
     }
 
@@ -519,8 +528,7 @@ final class FileBlock extends Block {
 
     @Override
     public void erase(int ordinal) {
-        store.obsolete.noteErased(sequenceAt(ordinal));
-        SegmentFiles.mark(context.disk, store.directory.resolve(SegmentFiles.ERASED), context.events);
+        noteErased(ordinal);
         if (packed) {
             erasing = true;
             erased(ordinal);
@@ -557,6 +565,11 @@ final class FileBlock extends Block {
         } catch (IOException e) {
             throw new StorageException("cannot erase in " + path + ": " + e.getMessage(), e);
         }
+    }
+
+    final void noteErased(int ordinal) {
+        store.obsolete.noteErased(sequenceAt(ordinal));
+        SegmentFiles.mark(context.disk, store.directory.resolve(SegmentFiles.ERASED), context.events);
     }
 
     private void erased(int ordinal) {

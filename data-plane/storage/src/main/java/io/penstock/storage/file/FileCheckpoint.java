@@ -95,6 +95,7 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
                 block.sealed,
                 block.packedBytes,
                 block.erasing,
+                block instanceof HollowBlock,
                 block.shareDeleted(),
                 new byte[0]);
         SegmentIndex index = block.indexed ? null : block.index();

@@ -1,6 +1,7 @@
 package io.penstock.storage.file;
 
-import io.penstock.storage.CorruptRecordException;
+import io.penstock.protocol.SubjectFilter;
+import io.penstock.storage.ArchivedRanges;
 import io.penstock.storage.FrozenMessages;
 import io.penstock.storage.ReadFailedException;
 import io.penstock.storage.StorageException;
@@ -20,7 +21,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
-import java.util.stream.LongStream;
 
 /**
  * The messages of a stream in segment files of one directory: {@code <number>.seg} with the records, {@code <number>.idx}
@@ -59,6 +59,7 @@ public final class FileStreamStore extends BlockStore {
     final ReadFailures readFailures = new ReadFailures();
     final ObsoleteFiles obsolete = new ObsoleteFiles();
     final ManifestWriter manifests;
+    final ArchivedPart archived;
 
     /** The segment written to, null before the first record. */
     private FileBlock active;
@@ -70,7 +71,7 @@ public final class FileStreamStore extends BlockStore {
     /** Whether segments are compressed once they are sealed. */
     private boolean compresses;
 
-    /** More segments are to be compressed than the checkpoint under way could take. */
+    /** More segments are to be compressed or hollowed than the checkpoint under way could take. */
     private boolean packingLeft;
 
     private FileCheckpoint checkpoint;
@@ -102,6 +103,7 @@ public final class FileStreamStore extends BlockStore {
         this.stream = stream;
         this.incarnation = incarnation;
         this.home = home;
+        this.archived = new ArchivedPart(context.archive, account);
         this.manifests = new ManifestWriter(context.disk, directory, context.options.chunkBytes());
     }
 
@@ -153,6 +155,7 @@ public final class FileStreamStore extends BlockStore {
         messages += block.live;
         bytes += block.liveBytes;
         context.usedBytes.add(block.fileBytes());
+        archived.added(block);
         if (block.erasing) {
             touch();
         }
@@ -168,7 +171,44 @@ public final class FileStreamStore extends BlockStore {
     @Override
     public Runnable prefetch(long sequence) {
         Block block = blockOf(sequence);
+        if (block instanceof HollowBlock hollow) {
+            return hollow.prefetch(sequence);
+        }
         return block == null ? null : Prefetch.of(context, (FileBlock) block, sequence);
+    }
+
+    @Override
+    public void archive(ArchivedRanges ranges) {
+        if (archived.update(ranges, this, last)) {
+            touch();
+        }
+    }
+
+    @Override
+    public long archivedBytes() {
+        return archived.liveBytes();
+    }
+
+    @Override
+    public long localBytes() {
+        return bytes - archived.liveBytes() + archived.hollowFileBytes();
+    }
+
+    @Override
+    public boolean remove(long sequence, boolean erase) {
+        long before = bytes;
+        boolean held = super.remove(sequence, erase);
+        archived.removed(sequence, before - bytes, erase && held);
+        return held;
+    }
+
+    @Override
+    public long purge(SubjectFilter filter, long belowSequence, long keep) {
+        long removed = super.purge(filter, belowSequence, keep);
+        if (messages == 0) {
+            archived.removedAll();
+        }
+        return removed;
     }
 
     @Override
@@ -217,7 +257,7 @@ public final class FileStreamStore extends BlockStore {
             }
         }
         if (active == null) {
-            active = new FileBlock(this, context, directory, nextBlock++, sequence, false);
+            active = new FileBlock(this, nextBlock++, sequence, false);
             active.begin(incarnation);
             active.lastTimestamp = lastTimestamp;
             context.usedBytes.add(active.length);
@@ -284,25 +324,22 @@ public final class FileStreamStore extends BlockStore {
         dropping.release();
         context.usedBytes.add(-dropping.fileBytes());
         obsolete.dropped(dropping);
+        archived.dropped(dropping);
     }
 
     @Override
     public FrozenMessages freeze() {
-        for (Block block : blocks) {
-            FileBlock file = (FileBlock) block;
-            if (!file.flush()) {
-                throw new StorageException("cannot write " + file.path + " to read it");
-            }
-        }
-        obsolete.addReader();
-        return new FrozenFiles(this, blocks);
+        return FrozenFiles.all(this);
     }
 
-    /** A frozen state is not read any more. */
-    void release() {
-        if (obsolete.removeReader()) {
-            touch();
-        }
+    @Override
+    public FrozenMessages freeze(long from, long to) {
+        return FrozenFiles.range(this, from, to);
+    }
+
+    @Override
+    public boolean isFrozen() {
+        return obsolete.hasReaderOfWholeStream();
     }
 
     @Override
@@ -366,6 +403,9 @@ public final class FileStreamStore extends BlockStore {
                 throw new StorageException("cannot write " + file.path + " for a checkpoint");
             }
         }
+        if (active != null && archived.covers(active)) {
+            seal();
+        }
         trimActive();
         for (Block block : blocks) {
             next.freeze((FileBlock) block);
@@ -374,7 +414,7 @@ public final class FileStreamStore extends BlockStore {
         FrozenSubjects frozenSubjects = subjects.freeze(stamp(appliedIndex), storesSubjects());
         obsolete.add(frozenSubjects.obsolete());
         List<Compaction> compactions = Compaction.choose(this);
-        Packing packing = Packing.choose(this, compactions);
+        Packing packing = Hollowing.choose(this, generation).and(Packing.choose(this, compactions));
         next.compactions(compactions);
         next.packings(packing.chosen());
         packingLeft = packing.more();
@@ -439,6 +479,7 @@ public final class FileStreamStore extends BlockStore {
         int at = blocks.indexOf(old.getFirst());
         blocks.subList(at, at + old.size()).clear();
         context.usedBytes.add(replacement.fileBytes());
+        archived.added(replacement);
         if (replacement.live > 0) {
             blocks.add(at, replacement);
         } else {
@@ -454,27 +495,13 @@ public final class FileStreamStore extends BlockStore {
 
     /** Reads every message and verifies it; damage is reported to the listener. Answers how many are damaged. */
     public long verify() {
-        long damaged = 0;
-        for (Block block : List.copyOf(blocks)) {
-            FileBlock file = (FileBlock) block;
-            file.flush();
-            for (int i = file.nextLive(0); i < file.count; i = file.nextLive(i + 1)) {
-                if (!file.isInTail(i)) {
-                    try {
-                        file.verify(i);
-                    } catch (CorruptRecordException e) {
-                        damaged++;
-                    }
-                }
-            }
-        }
-        return damaged;
+        return DamageSearch.count(this);
     }
 
     @Override
     public boolean isDamaged(long sequence) {
         Block block = blockOf(sequence);
-        int ordinal = block == null ? -1 : block.liveOrdinal(sequence);
+        int ordinal = block == null || archived.covers(block) ? -1 : block.liveOrdinal(sequence);
         if (ordinal < 0 || !((FileBlock) block).isDamaged(ordinal)) {
             return false;
         }
@@ -484,24 +511,7 @@ public final class FileStreamStore extends BlockStore {
 
     @Override
     public long[] damagedIn(String segment, int most) {
-        LongStream.Builder found = LongStream.builder();
-        for (Block block : blocks) {
-            FileBlock file = (FileBlock) block;
-            if (!file.path.toString().equals(segment)) {
-                continue;
-            }
-            // A window may have been read before the damage, or during a passing fault.
-            context.windows.invalidate(file);
-            int count = 0;
-            for (int i = file.nextLive(0); i < file.count && count < most; i = file.nextLive(i + 1)) {
-                if (file.isDamaged(i)) {
-                    found.add(file.sequenceAt(i));
-                    count++;
-                }
-            }
-        }
-        requireDirectory();
-        return found.build().toArray();
+        return DamageSearch.in(this, segment, most);
     }
 
     /** Files are not lost while their directory is only renamed or unmounted. */

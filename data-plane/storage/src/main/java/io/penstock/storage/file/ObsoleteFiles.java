@@ -1,11 +1,13 @@
 package io.penstock.storage.file;
 
+import io.penstock.storage.block.Block;
 import io.penstock.storage.disk.Disk;
 import io.penstock.storage.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,26 +17,45 @@ import java.util.concurrent.ConcurrentHashMap;
  * reads it. Owned by the loop, but where a method says otherwise.
  */
 final class ObsoleteFiles {
+    /** What one frozen state reads. */
+    static final class Reader {
+        private final Set<Block> blocks;
+        private final boolean wholeStream;
+        private final Set<Long> erased = ConcurrentHashMap.newKeySet();
+
+        private Reader(List<Block> blocks, boolean wholeStream) {
+            this.blocks = new HashSet<>(blocks);
+            this.wholeStream = wholeStream;
+        }
+
+        /** Whether a message was erased since the freeze. Any thread. */
+        boolean wasErased(long sequence) {
+            return !erased.isEmpty() && erased.contains(sequence);
+        }
+    }
+
     /** For the next checkpoint to delete. */
     private final List<Path> gone = new ArrayList<>();
 
     /** Gone but for those who read a frozen state. */
-    private final List<Path> kept = new ArrayList<>();
-
-    /** Sequences erased while frozen states are read. */
-    private final Set<Long> erasedWhileRead = ConcurrentHashMap.newKeySet();
+    private final List<FileBlock> kept = new ArrayList<>();
 
     /** Compressed files to be overwritten before they go: they held what was erased. */
     private final Set<Path> shredding = ConcurrentHashMap.newKeySet();
 
-    /** How many frozen states are being read. */
-    private int readers;
+    private final List<Reader> readers = new ArrayList<>();
 
     void dropped(FileBlock block) {
         if (block.erasing) {
             shredding.add(block.path);
         }
-        (readers > 0 ? kept : gone).addAll(List.of(block.path, block.indexPath));
+        if (!letGo(block)) {
+            kept.add(block);
+        }
+    }
+
+    private boolean letGo(FileBlock block) {
+        return readers.stream().noneMatch(reader -> reader.blocks.contains(block)) && gone.addAll(block.files());
     }
 
     /** Files that no frozen state reads. */
@@ -49,31 +70,23 @@ final class ObsoleteFiles {
         return taken;
     }
 
-    void addReader() {
-        readers++;
+    Reader addReader(List<Block> blocks, boolean wholeStream) {
+        readers.add(new Reader(blocks, wholeStream));
+        return readers.getLast();
     }
 
     /** Answers whether files can go now. */
-    boolean removeReader() {
-        if (--readers > 0) {
-            return false;
-        }
-        erasedWhileRead.clear();
-        boolean any = gone.addAll(kept);
-        kept.clear();
-        return any;
+    boolean removeReader(Reader reader) {
+        return readers.remove(reader) && kept.removeIf(this::letGo);
+    }
+
+    boolean hasReaderOfWholeStream() {
+        return readers.stream().anyMatch(reader -> reader.wholeStream);
     }
 
     /** A message was erased: whoever reads a frozen state leaves it out, whichever file the state has it in. */
     void noteErased(long sequence) {
-        if (readers > 0) {
-            erasedWhileRead.add(sequence);
-        }
-    }
-
-    /** Any thread. */
-    boolean wasErased(long sequence) {
-        return erasedWhileRead.contains(sequence);
+        readers.forEach(reader -> reader.erased.add(sequence));
     }
 
     /** The checkpoint's thread: deletes files that it took. */

@@ -46,6 +46,12 @@ record Packing(List<Compaction> chosen, boolean more) {
         return new Packing(chosen, more);
     }
 
+    Packing and(Packing other) {
+        List<Compaction> both = new ArrayList<>(chosen);
+        both.addAll(other.chosen);
+        return new Packing(both, more || other.more);
+    }
+
     private static boolean mayTake(StoreContext context, int bytes) {
         long taken = context.packedInRound.get();
         if (taken > 0 && taken + bytes > MOST_BYTES) {
@@ -68,6 +74,7 @@ record Packing(List<Compaction> chosen, boolean more) {
         boolean plain = store.compresses() && !file.packed;
         return (plain || file.erasing)
                 && file.sealed
+                && !store.archived.covers(file)
                 && file.unflushed() == 0
                 && file.packFailures < TRIES
                 && store.context.disk.exists(file.path);

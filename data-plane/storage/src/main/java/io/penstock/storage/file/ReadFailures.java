@@ -11,6 +11,9 @@ final class ReadFailures {
     /** Stands for the ordinal when the segment's index was read. */
     static final int INDEX = -1;
 
+    /** Stands for the ordinal when a hollow block's outline was read. */
+    static final int OUTLINE = -2;
+
     private record Failure(int ordinal, String reason) {}
 
     private final Map<FileBlock, Failure> failures = new LinkedHashMap<>();
@@ -47,6 +50,8 @@ final class ReadFailures {
             try {
                 if (ordinal == INDEX) {
                     block.reloadIndex();
+                } else if (ordinal == OUTLINE) {
+                    var _ = block.timestampAt(0);
                 } else if (block.isLive(ordinal)) {
                     var _ = block.isDamaged(ordinal);
                 }

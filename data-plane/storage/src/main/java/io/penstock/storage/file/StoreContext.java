@@ -1,6 +1,7 @@
 package io.penstock.storage.file;
 
 import io.penstock.storage.StorageListener;
+import io.penstock.storage.archive.ObjectArchive;
 import io.penstock.storage.cache.IndexMemory;
 import io.penstock.storage.disk.Disk;
 import io.penstock.storage.disk.DiskFile;
@@ -25,6 +26,9 @@ public final class StoreContext {
 
     /** Whether large manifests may be written in chunks. Asked on the loop. */
     public BooleanSupplier chunkedManifests = () -> false;
+
+    /** Null when the node has no archive. Set before a store is opened. */
+    public ObjectArchive archive;
 
     /** Bytes of segments chosen to be compressed since the last round of checkpoints ended. Any thread. */
     public final AtomicLong packedInRound = new AtomicLong();

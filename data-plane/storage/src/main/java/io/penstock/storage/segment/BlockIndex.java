@@ -260,6 +260,10 @@ public final class BlockIndex implements SegmentIndex {
         return Bytes.getInt(encoded, RECORDS_AT);
     }
 
+    int subjects() {
+        return nameCount;
+    }
+
     static int subjects(byte[] encoded) {
         return Bytes.getInt(encoded, SUBJECTS_AT);
     }

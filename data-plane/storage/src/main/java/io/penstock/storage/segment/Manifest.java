@@ -15,14 +15,14 @@ import java.util.zip.CRC32C;
  * long applied index, bytes attachment,
  * long last sequence, long last time, long next segment, int segments,
  * segments x (long number, long first sequence, long last sequence, int records, int bytes of the file,
- *   int live records, long live bytes, long first time, long last time, int 1 if sealed + 2 if erasing,
- *   of version 2: int bytes of the compressed file, 0 for a plain segment,
+ *   int live records, long live bytes, long first time, long last time, int 1 if sealed + 2 if erasing + 4 if hollow,
+ *   from version 2: int bytes of the compressed file or of the hollow files, 0 for a plain segment,
  *   int words and words x long of the bitmap of deleted records, bytes index or none),
  * int CRC32C
  * </pre>
  *
  * <p>Version 2 is written when a segment is compressed, so that a server that knows version 1 leaves such a stream alone.
- * A large manifest is stored in chunks; see {@link ChunkTable}.
+ * Version 4 does the same for a hollow segment. A large manifest is stored in chunks; see {@link ChunkTable}.
  *
  * @param generation rises with each checkpoint
  * @param nextBlock number of the next segment
@@ -44,15 +44,18 @@ public record Manifest(
     static final int MAGIC = 0x4e414d50;
     private static final int VERSION = 1;
     private static final int VERSION_PACKED = 2;
+    private static final int VERSION_HOLLOW = 4;
     private static final int SEALED = 1;
     private static final int ERASING = 2;
+    private static final int HOLLOW = 4;
 
     /**
      * A segment.
      *
      * @param length plain bytes
-     * @param packed bytes of the compressed file, 0 when the segment is plain
+     * @param packed bytes of the compressed file, or of all files of a hollow segment; 0 when the segment is plain
      * @param erasing whether a message was erased that the compressed file still has, so that it must be written anew
+     * @param hollow whether the records are archived, and an {@link Outline} stands for them
      * @param deleted bitmap, null when nothing is deleted
      * @param index encoded {@link BlockIndex} of a segment that has no index file; empty otherwise
      */
@@ -69,19 +72,32 @@ public record Manifest(
             boolean sealed,
             int packed,
             boolean erasing,
+            boolean hollow,
             long[] deleted,
             byte[] index) {
         public boolean isPacked() {
-            return packed > 0;
+            return packed > 0 && !hollow;
         }
 
         public String segmentName() {
-            return SegmentFiles.name(id, isPacked());
+            return hollow ? SegmentFiles.name(id, SegmentFiles.OUTLINE) : SegmentFiles.name(id, isPacked());
+        }
+
+        /** The segment file, or both copies of the outline. */
+        public List<String> dataNames() {
+            return hollow ? SegmentFiles.outlineNames(id) : List.of(segmentName());
+        }
+
+        /** The same and the index. */
+        public List<String> fileNames() {
+            List<String> names = new ArrayList<>(dataNames());
+            names.add(SegmentFiles.indexName(id));
+            return names;
         }
 
         /** Bytes of the file. */
         public int fileBytes() {
-            return isPacked() ? packed : length;
+            return packed > 0 ? packed : length;
         }
 
         public boolean isLive(int ordinal) {
@@ -111,6 +127,7 @@ public record Manifest(
                     sealed,
                     newPacked,
                     erasing,
+                    hollow,
                     deleted,
                     newIndex);
         }
@@ -144,10 +161,11 @@ public record Manifest(
 
     /** The file's bytes in order. The attachment, which may be large, is a part by itself and is not copied. */
     public byte[][] encodeParts() {
-        boolean packed = blocks.stream().anyMatch(BlockEntry::isPacked);
+        boolean hollow = blocks.stream().anyMatch(BlockEntry::hollow);
+        boolean packed = hollow || blocks.stream().anyMatch(BlockEntry::isPacked);
         ByteWriter out = new ByteWriter(1024);
         out.int32(MAGIC)
-                .int32(packed ? VERSION_PACKED : VERSION)
+                .int32(hollow ? VERSION_HOLLOW : packed ? VERSION_PACKED : VERSION)
                 .int64(generation)
                 .int64(incarnation);
         out.text32(account).text32(stream).int64(appliedIndex).int32(attachment.length);
@@ -158,7 +176,7 @@ public record Manifest(
             out.int64(block.id).int64(block.base).int64(block.last);
             out.int32(block.count).int32(block.length).int32(block.live).int64(block.liveBytes);
             out.int64(block.firstTimestamp).int64(block.lastTimestamp);
-            out.int32((block.sealed ? SEALED : 0) | (block.erasing ? ERASING : 0));
+            out.int32((block.sealed ? SEALED : 0) | (block.erasing ? ERASING : 0) | (block.hollow ? HOLLOW : 0));
             if (packed) {
                 out.int32(block.packed);
             }
@@ -187,7 +205,7 @@ public record Manifest(
             return null;
         }
         int version = in.int32();
-        if (version != VERSION && version != VERSION_PACKED) {
+        if (version != VERSION && version != VERSION_PACKED && version != VERSION_HOLLOW) {
             return null;
         }
         long generation = in.int64();
@@ -228,7 +246,7 @@ public record Manifest(
         long firstTimestamp = in.int64();
         long lastTimestamp = in.int64();
         int flags = in.int32();
-        int packed = version == VERSION_PACKED ? in.int32() : 0;
+        int packed = version >= VERSION_PACKED ? in.int32() : 0;
         int words = in.int32();
         long[] deleted = words == 0 ? null : new long[(count + 63) >>> 6];
         for (int i = 0; i < words; i++) {
@@ -247,6 +265,7 @@ public record Manifest(
                 (flags & SEALED) != 0,
                 packed,
                 (flags & ERASING) != 0,
+                (flags & HOLLOW) != 0,
                 deleted,
                 in.block32());
     }

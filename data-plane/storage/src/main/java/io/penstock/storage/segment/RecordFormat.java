@@ -187,6 +187,10 @@ public final class RecordFormat {
         return new String(bytes, at + HEADER, subjectLength(bytes, at), StandardCharsets.ISO_8859_1);
     }
 
+    public static boolean isDeleteMarker(byte[] bytes, int at) {
+        return StoredMessage.isDeleteMarker(bytes, at + HEADER + subjectLength(bytes, at), headersLength(bytes, at));
+    }
+
     public static StoredMessage message(byte[] bytes, int at) {
         return message(bytes, at, subject(bytes, at));
     }

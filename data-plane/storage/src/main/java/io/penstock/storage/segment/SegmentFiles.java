@@ -8,11 +8,14 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 
 /** Names and kinds of segment files. Whoever reads one meets the same bytes at the same positions in either kind. */
 public final class SegmentFiles {
     public static final String PLAIN = ".seg";
     public static final String PACKED = ".sg2";
+    public static final String OUTLINE = ".otl";
+    private static final String OUTLINE_COPY = ".ot2";
     static final String INDEX = ".idx";
 
     /** An empty file in the directory of a stream from which a message was ever erased. */
@@ -25,6 +28,11 @@ public final class SegmentFiles {
 
     public static String name(long id, boolean packed) {
         return name(id, packed ? PACKED : PLAIN);
+    }
+
+    /** The two copies of a hollow segment's {@link Outline}. */
+    public static List<String> outlineNames(long id) {
+        return List.of(name(id, OUTLINE), name(id, OUTLINE_COPY));
     }
 
     public static String indexName(long id) {
@@ -49,7 +57,7 @@ public final class SegmentFiles {
 
     /** Whether a name is one of a segment or of an index. */
     public static boolean isOne(String name) {
-        return numberOf(name, PLAIN) > 0 || numberOf(name, PACKED) > 0 || numberOf(name, INDEX) > 0;
+        return numberOf(name, PLAIN) > 0 || numberOf(name, PACKED) > 0 || numberOf(name, INDEX) > 0 || numberOf(name, OUTLINE) > 0 || numberOf(name, OUTLINE_COPY) > 0;
     }
 
     private static boolean packed(Path path) {

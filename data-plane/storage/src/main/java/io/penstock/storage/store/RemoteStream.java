@@ -8,6 +8,7 @@ import io.penstock.storage.disk.DiskStreams;
 import io.penstock.storage.file.StoreContext;
 import io.penstock.storage.segment.BlockIndex;
 import io.penstock.storage.segment.Manifest;
+import io.penstock.storage.segment.Outline;
 import io.penstock.storage.segment.RecordFormat;
 import io.penstock.storage.segment.SegmentFiles;
 import java.io.IOException;
@@ -32,6 +33,9 @@ final class RemoteStream {
     private final Path scratch;
     private final NavigableMap<Long, Manifest.BlockEntry> byLast = new TreeMap<>();
     private SegmentLayout cached;
+
+    /** The outline of the cached segment, if that is hollow. */
+    private Outline cachedOutline;
 
     /** @param scratch a directory for temporary files */
     RemoteStream(StoreContext context, CheckpointClient client, String name, Manifest manifest, Path scratch) {
@@ -93,14 +97,70 @@ final class RemoteStream {
     }
 
     SegmentLayout layout(Manifest.BlockEntry block) throws IOException {
-        if (cached == null || cached.entry().id() != block.id()) {
-            byte[] encoded = block.index().length > 0
-                    ? block.index()
-                    : client.readIfPresent(name + "/" + SegmentFiles.indexName(block.id()));
-            BlockIndex index = BlockIndex.decode(encoded, manifest.incarnation(), block.id(), block.count());
+        if (cached != null && cached.entry().id() == block.id()) {
+            return cached;
+        }
+        if (block.hollow()) {
+            cachedOutline = fetchOutline(block);
+            cached = new SegmentLayout(block, cachedOutline.index());
+        } else {
+            BlockIndex index = fetchIndex(block);
             cached = new SegmentLayout(block, index != null ? index : indexFromRecords(block));
         }
         return cached;
+    }
+
+    /** Null when it is missing or damaged. */
+    private BlockIndex fetchIndex(Manifest.BlockEntry block) throws IOException {
+        byte[] encoded = block.index().length > 0
+                ? block.index()
+                : client.readIfPresent(name + "/" + SegmentFiles.indexName(block.id()));
+        return BlockIndex.decode(encoded, manifest.incarnation(), block.id(), block.count());
+    }
+
+    /** The end of the last hollow segment, or 0. The checkpoint knows the objects of all messages up to there. */
+    long hollowEnd() {
+        return blocks().stream().filter(Manifest.BlockEntry::hollow).mapToLong(Manifest.BlockEntry::last).max().orElse(0);
+    }
+
+    Outline outline(Manifest.BlockEntry hollow) throws IOException {
+        layout(hollow);
+        return cachedOutline;
+    }
+
+    private Outline fetchOutline(Manifest.BlockEntry block) throws IOException {
+        IOException failure = new IOException(fileOf(block) + " did not arrive as it is at its source");
+        for (String copy : block.dataNames()) {
+            try {
+                byte[] encoded = client.read(name + "/" + copy);
+                if (Outline.isOutlineOf(encoded, manifest.incarnation(), block.id(), block.count())) {
+                    return Outline.decode(encoded, block.base());
+                }
+            } catch (IOException e) {
+                failure = e;
+            }
+        }
+        int verdict = verdict(block);
+        if (verdict == CheckpointServer.SOUND) {
+            throw failure;
+        }
+        BlockIndex index = verdict == CheckpointServer.UNMENDABLE ? fetchIndex(block) : null;
+        if (index == null) {
+            throw new DamagedCopyException(fileOf(block), "neither copy of the outline can be read");
+        }
+        return Outline.withoutTimes(block.base(), index, block.length(), block.lastTimestamp());
+    }
+
+    /** The time of a live message; -1 when it is damaged. */
+    long time(long sequence) throws IOException {
+        Manifest.BlockEntry block = blockFrom(sequence);
+        SegmentLayout layout = layout(block);
+        int ordinal = ceiling(block, sequence);
+        if (block.hollow()) {
+            return outline(block).time(ordinal);
+        }
+        byte[] bytes = read(block, layout.position(ordinal), layout.position(ordinal + 1));
+        return SegmentLayout.time(bytes, RecordFormat.FILE_HEADER, -1);
     }
 
     private BlockIndex indexFromRecords(Manifest.BlockEntry block) throws IOException {

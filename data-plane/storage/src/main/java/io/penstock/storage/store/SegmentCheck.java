@@ -5,6 +5,7 @@ import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.file.StoreContext;
 import io.penstock.storage.segment.BlockIndex;
 import io.penstock.storage.segment.Manifest;
+import io.penstock.storage.segment.Outline;
 import io.penstock.storage.segment.RecordFormat;
 import io.penstock.storage.segment.SegmentFiles;
 import java.io.EOFException;
@@ -81,6 +82,19 @@ final class SegmentCheck {
             // Its records carry their checksums, and perhaps the right sequences.
             Arrays.fill(bytes, (byte) 0);
         }
+    }
+
+    /** The copies of a hollow segment's outline that are missing or damaged. */
+    static List<Path> damagedOutlines(StoreContext context, Path directory, long incarnation, Manifest.BlockEntry block)
+            throws IOException {
+        List<Path> damaged = new ArrayList<>();
+        for (String name : block.dataNames()) {
+            byte[] encoded = SegmentFiles.readOrNull(context.disk, directory.resolve(name));
+            if (!Outline.isOutlineOf(encoded, incarnation, block.id(), block.count())) {
+                damaged.add(directory.resolve(name));
+            }
+        }
+        return damaged;
     }
 
     /** Reads a segment's index; null when it is missing or damaged. */

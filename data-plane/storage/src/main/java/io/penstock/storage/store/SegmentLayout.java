@@ -19,7 +19,7 @@ record SegmentLayout(Manifest.BlockEntry entry, BlockIndex index) {
         return ordinal < entry.count() ? index.position(ordinal) : entry.length();
     }
 
-    private long countedBytes(int ordinal) {
+    long countedBytes(int ordinal) {
         return FileStreamStore.countedBytes(
                 position(ordinal + 1) - position(ordinal), (index.location(ordinal) & 1) != 0);
     }
@@ -39,6 +39,7 @@ record SegmentLayout(Manifest.BlockEntry entry, BlockIndex index) {
                 true,
                 packedBytes,
                 e.erasing(),
+                e.hollow(),
                 e.deleted(),
                 new byte[0]);
     }
@@ -65,7 +66,8 @@ record SegmentLayout(Manifest.BlockEntry entry, BlockIndex index) {
                 e.lastTimestamp(),
                 true,
                 e.packed(),
-                e.erasing() || erased,
+                e.erasing() || (erased && !e.hollow()),
+                e.hollow(),
                 words(deleted, e.count()),
                 e.index());
     }
@@ -100,12 +102,13 @@ record SegmentLayout(Manifest.BlockEntry entry, BlockIndex index) {
                         true,
                         0,
                         entry.erasing(),
+                        false,
                         words(deleted, count),
                         new byte[0]),
                 part);
     }
 
-    private static long time(byte[] bytes, int at, long ifDamaged) {
+    static long time(byte[] bytes, int at, long ifDamaged) {
         return isIntact(bytes, at) ? RecordFormat.timestamp(bytes, at) : ifDamaged;
     }
 

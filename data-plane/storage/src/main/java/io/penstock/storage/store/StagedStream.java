@@ -2,16 +2,20 @@ package io.penstock.storage.store;
 
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.file.CopiedSubjects;
 import io.penstock.storage.file.StoreContext;
 import io.penstock.storage.segment.BlockIndex;
 import io.penstock.storage.segment.Manifest;
+import io.penstock.storage.segment.Outline;
 import io.penstock.storage.segment.PackedOutput;
+import io.penstock.storage.segment.RecordFormat;
 import io.penstock.storage.segment.SegmentFiles;
 import io.penstock.storage.segment.SegmentOutput;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -130,6 +134,9 @@ final class StagedStream {
     }
 
     private boolean isWhole(Path in, Manifest.BlockEntry block) throws IOException {
+        if (block.hollow()) {
+            return block.fileNames().stream().map(in::resolve).allMatch(context.disk::exists);
+        }
         try (DiskFile file = context.disk.openRead(in.resolve(block.segmentName()))) {
             return file.size() >= block.fileBytes();
         } catch (NoSuchFileException | EOFException e) {
@@ -144,7 +151,9 @@ final class StagedStream {
         }
         String index = SegmentFiles.indexName(block.id());
         try {
-            context.disk.link(own.resolve(block.segmentName()), directory.resolve(block.segmentName()));
+            for (String name : block.dataNames()) {
+                context.disk.link(own.resolve(name), directory.resolve(name));
+            }
             if (block.index().length > 0) {
                 context.disk.writeForced(directory.resolve(index), block.index());
             } else {
@@ -163,11 +172,7 @@ final class StagedStream {
 
     /** Stores a fetched segment and its index durably. */
     Manifest.BlockEntry write(SegmentLayout layout, byte[] bytes, boolean compress) throws IOException {
-        long reserve = Math.min(MAX_RESERVE_BYTES, context.disk.totalSpace(directory) / 16);
-        if (context.disk.usableSpace(directory) - bytes.length < reserve) {
-            throw new IOException(
-                    "no room for the copy of " + own + ": enlarge the disk, or start this node with an empty store");
-        }
+        requireRoom(bytes.length);
         long id = layout.entry().id();
         int fileBytes;
         try (DiskFile file = context.disk.open(directory.resolve(SegmentFiles.name(id, compress)))) {
@@ -179,9 +184,26 @@ final class StagedStream {
         }
         context.disk.writeForced(
                 directory.resolve(SegmentFiles.indexName(id)), layout.index().encode(incarnation, id));
-        Manifest.BlockEntry entry = SegmentLayout.sealed(layout.entry(), id, compress ? fileBytes : 0);
+        return written(SegmentLayout.sealed(layout.entry(), id, compress ? fileBytes : 0));
+    }
+
+    /** Stores a hollow segment durably. */
+    Manifest.BlockEntry write(Outline outline, long countedBytes) throws IOException {
+        requireRoom(outline.index().encodedBytes());
+        return written(outline.write(context.disk, directory, incarnation, takeNumber(), countedBytes));
+    }
+
+    private void requireRoom(int bytes) throws IOException {
+        long reserve = Math.min(MAX_RESERVE_BYTES, context.disk.totalSpace(directory) / 16);
+        if (context.disk.usableSpace(directory) - bytes < reserve) {
+            throw new IOException(
+                    "no room for the copy of " + own + ": enlarge the disk, or start this node with an empty store");
+        }
+    }
+
+    private Manifest.BlockEntry written(Manifest.BlockEntry entry) throws IOException {
         put(entry);
-        unsavedBytes += bytes.length;
+        unsavedBytes += entry.length();
         if (unsavedBytes >= (long) MAX_UNSAVED_SEGMENTS * context.options.segmentBytes() + liveBytes / 1000) {
             save();
         }
@@ -200,7 +222,7 @@ final class StagedStream {
     }
 
     private void deleteFiles(Manifest.BlockEntry block) throws IOException {
-        for (String file : List.of(block.segmentName(), SegmentFiles.indexName(block.id()))) {
+        for (String file : block.fileNames()) {
             if (context.disk.exists(directory.resolve(file))) {
                 context.disk.delete(directory.resolve(file));
             }
@@ -221,6 +243,19 @@ final class StagedStream {
     SegmentLayout layout(Manifest.BlockEntry block) throws IOException {
         BlockIndex index = SegmentCheck.index(context, directory, incarnation, block);
         return index == null ? null : new SegmentLayout(block, index);
+    }
+
+    /** The time of a record; -1 when it is damaged. */
+    long time(SegmentLayout layout, int ordinal) throws IOException {
+        Manifest.BlockEntry block = layout.entry();
+        if (block.hollow()) {
+            byte[] encoded = Outline.read(context.disk, directory, incarnation, block.id(), block.count(), _ -> {});
+            return encoded == null ? -1 : Outline.times(encoded)[ordinal];
+        }
+        DiskFile file = SegmentFiles.openRead(context.disk, directory.resolve(block.segmentName()), new StorageMetrics());
+        try (InputStream in = CheckpointServer.range(file, layout.position(ordinal), layout.position(ordinal + 1))) {
+            return SegmentLayout.time(in.readAllBytes(), RecordFormat.FILE_HEADER, -1);
+        }
     }
 
     long liveBytes() {

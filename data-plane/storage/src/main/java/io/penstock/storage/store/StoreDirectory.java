@@ -27,7 +27,7 @@ import java.util.function.LongConsumer;
  * The streams of a node on disk:
  *
  * <pre>
- * root/&lt;account&gt;/streams/&lt;stream&gt;.&lt;incarnation&gt;/   manifest, manifest.copy, *.seg, *.sg2, *.idx
+ * root/&lt;account&gt;/streams/&lt;stream&gt;.&lt;incarnation&gt;/   manifest, manifest.copy, *.seg, *.sg2, *.otl, *.ot2, *.idx
  * root/.deleted/       streams on their way out, emptied in the background
  * root/.quarantine/    what was found and not known; nobody deletes it
  * root/.incoming/      a copy of another node's streams on its way, see {@link StoreTransfer}
@@ -65,6 +65,7 @@ public final class StoreDirectory implements StoreFactory {
         this.root = root;
         this.events = events;
         this.context = new StoreContext(disk, options.files(), options.indexMemory(), events);
+        context.archive = options.archive();
         this.transfer = new StoreTransfer(context, this, root);
         this.roster = new Roster(context, root);
     }
@@ -412,10 +413,10 @@ public final class StoreDirectory implements StoreFactory {
         return new StoreScrub(context, read).run(streamDirectories());
     }
 
-    /** Whether a file's name is that of a segment, which has messages. */
+    /** Whether a file's name is that of a segment, which has messages or their outline. */
     public static boolean isSegment(Path file) {
         String name = file.getFileName().toString();
-        return name.endsWith(SegmentFiles.PLAIN) || name.endsWith(SegmentFiles.PACKED);
+        return name.endsWith(SegmentFiles.PLAIN) || name.endsWith(SegmentFiles.PACKED) || name.endsWith(SegmentFiles.OUTLINE);
     }
 
     /** The incarnation of the stream a file belongs to, -1 when it belongs to none. */

@@ -28,8 +28,7 @@ final class StoreFiles {
         known.add(SegmentFiles.ERASED);
         known.add(SegmentFiles.DIVERGED);
         for (Manifest.BlockEntry block : manifest.blocks()) {
-            known.add(block.segmentName());
-            known.add(SegmentFiles.indexName(block.id()));
+            known.addAll(block.fileNames());
         }
         for (String name : context.disk.list(directory)) {
             // The subject index and the manifest writer decide about their own files.

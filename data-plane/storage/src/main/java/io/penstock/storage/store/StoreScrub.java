@@ -47,7 +47,7 @@ final class StoreScrub {
         for (Manifest.BlockEntry block : manifest.blocks()) {
             verify(directory, manifest, block);
             verifyIndex(directory, manifest, block);
-            read.accept(block.length());
+            read.accept(block.hollow() ? block.fileBytes() : block.length());
         }
     }
 
@@ -84,16 +84,36 @@ final class StoreScrub {
 
     /** Reports damage and answers false, unless the block has been compacted or deleted since. */
     private boolean verify(Path directory, Manifest manifest, Manifest.BlockEntry block) throws IOException {
+        if (block.hollow()) {
+            return verifyOutline(directory, manifest, block);
+        }
         SegmentCheck.Flaw flaw = SegmentCheck.of(context, directory, manifest.incarnation(), block)
                 .flaw();
-        Manifest now = flaw == null ? null : manifest(directory);
-        if (now == null || now.blocks().stream().noneMatch(b -> b.id() == block.id())) {
+        if (flaw == null || isGone(directory, block)) {
             return true;
         }
         damaged++;
         context.events.damaged(
                 directory.resolve(block.segmentName()).toString(), flaw.offset(), flaw.detail() + ", found by a scrub");
         return false;
+    }
+
+    private boolean verifyOutline(Path directory, Manifest manifest, Manifest.BlockEntry block) throws IOException {
+        List<Path> copies = SegmentCheck.damagedOutlines(context, directory, manifest.incarnation(), block);
+        if (copies.isEmpty() || isGone(directory, block)) {
+            return true;
+        }
+        for (Path copy : copies) {
+            damaged++;
+            context.events.damaged(copy.toString(), 0, "the outline cannot be read, found by a scrub");
+            context.damagedFiles.add(copy);
+        }
+        return false;
+    }
+
+    private boolean isGone(Path directory, Manifest.BlockEntry block) throws IOException {
+        Manifest now = manifest(directory);
+        return now == null || now.blocks().stream().noneMatch(b -> b.id() == block.id());
     }
 
     private Manifest manifest(Path directory) throws IOException {

@@ -147,7 +147,7 @@ public final class StoreTransfer {
                 marker.streams.remove(name);
             } else {
                 staged.blocks().reversed().stream()
-                        .filter(staged::isLink)
+                        .filter(block -> staged.isLink(block) && !block.hollow())
                         .findFirst()
                         .ifPresent(tail -> marker.lengths.put(name + "/" + tail.segmentName(), tail.fileBytes()));
             }
@@ -290,7 +290,7 @@ public final class StoreTransfer {
         Set<String> kept = new HashSet<>();
         staged.blocks().stream()
                 .filter(staged::isLink)
-                .forEach(block -> kept.addAll(List.of(block.segmentName(), SegmentFiles.indexName(block.id()))));
+                .forEach(block -> kept.addAll(block.fileNames()));
         if (kept.isEmpty()) {
             return;
         }

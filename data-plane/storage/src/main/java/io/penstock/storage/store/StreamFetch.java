@@ -1,12 +1,11 @@
 package io.penstock.storage.store;
 
 import io.penstock.storage.DamagedCopyException;
-import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.file.StoreContext;
 import io.penstock.storage.segment.Manifest;
 import io.penstock.storage.segment.Manifest.BlockEntry;
-import io.penstock.storage.segment.RecordFormat;
+import io.penstock.storage.segment.Outline;
 import io.penstock.storage.segment.SegmentFiles;
 import io.penstock.storage.segment.SegmentOutput;
 import io.penstock.storage.store.StoreTransfer.Purpose;
@@ -103,8 +102,15 @@ final class StreamFetch {
         if (erased != null && erased[0] == 1) {
             SegmentFiles.mark(context.disk, staged.directory().resolve(SegmentFiles.ERASED), context.events);
         }
+        long hollowEnd = remote.hollowEnd();
         for (BlockEntry block : staged.blocks()) {
-            applyDeletes(block, erased == null || erased[0] == 1);
+            // The source may not know the objects of a later hollow segment. Fetched records that it has archived
+            // since are dropped, or a long copy of a busy stream would outgrow the disk.
+            if (block.hollow() ? block.last() > hollowEnd : block.last() <= hollowEnd && !staged.isLink(block)) {
+                staged.drop(block);
+            } else {
+                applyDeletes(block, erased == null || erased[0] == 1);
+            }
         }
         if (!sharesHistory()) {
             staged.reset(staged.takeNumber());
@@ -148,6 +154,10 @@ final class StreamFetch {
         if (attempt.purpose == Purpose.CATCH_UP) {
             return true;
         }
+        if (block.hollow()) {
+            return attempt.purpose == Purpose.MEND
+                    && SegmentCheck.damagedOutlines(context, staged.own(), own.incarnation(), block).isEmpty();
+        }
         return block.sealed()
                 && attempt.throttle.inSlot(() -> checkOwn(block).flaw() == null)
                 && (attempt.purpose == Purpose.MEND
@@ -188,18 +198,10 @@ final class StreamFetch {
             if (!remote.isLive(sequence)) {
                 return false;
             }
-            byte[] ours;
-            DiskFile file = SegmentFiles.openRead(
-                    context.disk, staged.directory().resolve(block.segmentName()), new StorageMetrics());
-            try (InputStream in = CheckpointServer.range(file, here.position(ordinal), here.position(ordinal + 1))) {
-                ours = in.readAllBytes();
-            }
-            SegmentLayout there = remote.layout(remote.blockFrom(sequence));
-            int its = remote.ceiling(there.entry(), sequence);
-            byte[] theirs = remote.read(there.entry(), there.position(its), there.position(its + 1));
-            int at = RecordFormat.FILE_HEADER;
-            if (SegmentLayout.isIntact(ours, at) && SegmentLayout.isIntact(theirs, at)) {
-                return RecordFormat.timestamp(ours, at) == RecordFormat.timestamp(theirs, at);
+            long ours = staged.time(here, ordinal);
+            long theirs = remote.time(sequence);
+            if (ours != -1 && theirs != -1) {
+                return ours == theirs;
             }
         }
         return true;
@@ -215,12 +217,33 @@ final class StreamFetch {
                 boolean whole = next == block.base() && end == block.last();
                 int from = remote.ceiling(block, next);
                 int to = remote.ceiling(block, end + 1);
-                attempt.throttle.acquire(layout.position(to) - layout.position(from), round);
-                attempt.throttle.inSlot(() -> fetch(layout, whole, from, to));
+                if (block.hollow()) {
+                    long base = next;
+                    attempt.throttle.acquire((block.fileBytes() - layout.index().encodedBytes()) / 2, round);
+                    attempt.throttle.inSlot(() -> stageHollow(layout, base, from, to));
+                } else {
+                    attempt.throttle.acquire(layout.position(to) - layout.position(from), round);
+                    attempt.throttle.inSlot(() -> fetch(layout, whole, from, to));
+                }
                 progress.accept(staged.liveBytes());
             }
             next = (present == null ? end : present.last()) + 1;
         }
+    }
+
+    /** Stages the live records between two ordinals of a hollow segment. */
+    private BlockEntry stageHollow(SegmentLayout source, long base, int from, int to) throws IOException {
+        BlockEntry block = source.entry();
+        Outline outline = remote.outline(block);
+        Outline part = new Outline(base, to - from - SegmentLayout.deleted(block).get(from, to).cardinality());
+        long bytes = 0;
+        for (int i = from; i < to; i++) {
+            if (block.isLive(i)) {
+                part.add(outline, i);
+                bytes += source.countedBytes(i);
+            }
+        }
+        return staged.write(part, bytes);
     }
 
     private BlockEntry fetch(SegmentLayout source, boolean whole, int from, int to) throws IOException {
@@ -245,7 +268,7 @@ final class StreamFetch {
                     + check.flaw().detail());
         }
         for (BlockEntry here : attempt.purpose == Purpose.REPLACE ? List.<BlockEntry>of() : ownBlocks()) {
-            if (!check.complete() && here.base() <= part.last() && here.last() >= part.base()) {
+            if (!check.complete() && !here.hollow() && here.base() <= part.last() && here.last() >= part.base()) {
                 check.takeFrom(checkOwn(here));
             }
         }
