@@ -3,10 +3,14 @@ package io.penstock.storage.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.storage.FrozenMessages;
+import io.penstock.storage.RemoteRead;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.SubjectState;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +105,10 @@ final class StoreModel {
             if (prefetch != null) {
                 prefetch.run();
             }
-            assertMessage(store.load(sequence), messages.get(sequence));
+            if (prefetch instanceof RemoteRead remote) {
+                remote.release();
+            }
+            assertMessage(TestingUploader.load(store, sequence), messages.get(sequence));
         }
         for (SubjectFilter filter : FILTERS) {
             assertSearches(store, filter, random.nextLong(last + 2));
@@ -133,6 +140,31 @@ final class StoreModel {
                 .findFirst()
                 .orElse(last + 1);
         assertThat(store.sequenceAt(time)).as("at time %d", time).isEqualTo(at);
+    }
+
+    /** Checks the calls that archiving relies on. */
+    void assertArchived(StreamStore store, long lastArchived, Random random) {
+        assertThat(store.archivedBytes()).isEqualTo(bytesBetween(0, lastArchived));
+        long from = random.nextLong(last + 1);
+        long to = from + random.nextLong(last + 1);
+        long bytes = bytesBetween(from, to);
+        assertThat(store.bytesBetween(from, to)).isEqualTo(bytes);
+        if (bytes > 0) {
+            assertThat(store.rangeEnd(from, bytes)).isEqualTo(messages.floorKey(to));
+        }
+        try (FrozenMessages frozen = store.freeze(from, to)) {
+            for (StoredMessage message : messages.subMap(from, to + 1).values()) {
+                assertMessage(frozen.next(), message);
+                assertThat(store.timestampOf(message.sequence())).isEqualTo(message.timestampNanos());
+            }
+            assertThat(frozen.next()).isNull();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private long bytesBetween(long from, long to) {
+        return messages.subMap(from, to + 1).values().stream().mapToLong(this::size).sum();
     }
 
     private void assertRange(StreamStore store, SubjectFilter filter, long from, long to) {

@@ -2,11 +2,13 @@ package io.penstock.storage.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.storage.ArchivedRanges;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.StoreFactory.StoredStream;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.disk.TestingDisk;
+import io.penstock.storage.segment.SegmentFiles;
 import io.penstock.storage.store.MemoryStreamStore;
 import io.penstock.storage.store.StoreDirectory;
 import io.penstock.storage.store.StoreOptions;
@@ -14,7 +16,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Random;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
@@ -23,12 +28,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Random changes against the model; the seed is in every failure. */
 @ParameterizedClass
 @CsvSource({
-    "PLAIN, false, false",
-    "ENCRYPTED, false, false",
-    "PLAIN, true, false",
-    "ENCRYPTED, true, false",
-    "PLAIN, false, true",
-    "ENCRYPTED, true, true"
+    "PLAIN, false, false, false",
+    "ENCRYPTED, false, false, false",
+    "PLAIN, true, false, false",
+    "ENCRYPTED, true, false, false",
+    "PLAIN, false, true, false",
+    "ENCRYPTED, true, true, false",
+    "PLAIN, false, true, true",
+    "ENCRYPTED, true, false, true"
 })
 class StreamStoreModelTest {
     private static final Path ROOT = Path.of("/store/jetstream");
@@ -45,6 +52,13 @@ class StreamStoreModelTest {
     @Parameter(2)
     private boolean paged;
 
+    /** Older messages move to an object store. */
+    @Parameter(3)
+    private boolean archived;
+
+    private TestingUploader uploader;
+    private boolean sawOutlines;
+
     private final TestingIndexThreads threads = new TestingIndexThreads();
     private final Random schedule = new Random(0);
     private boolean sawRuns;
@@ -55,11 +69,12 @@ class StreamStoreModelTest {
     private StoreDirectory open(TestingDisk disk) {
         sawRuns |= disk.files().stream().anyMatch(path -> path.toString().endsWith(".runs"));
         sawChunks |= !TestingKeys.chunkFiles(disk).isEmpty();
+        sawOutlines |= disk.files().stream().anyMatch(path -> path.toString().endsWith(SegmentFiles.OUTLINE));
         threads.forget();
         StoreOptions options = paged
                 ? new StoreOptions(4096, 300, 600, threads.tinyMemory(), 4, 6)
                 : new StoreOptions(4096, 300, 600, threads.memory(3000), 2, 6);
-        StoreDirectory directory = StoreDirectory.open(kind.over(disk, ROOT), ROOT, options, metrics);
+        StoreDirectory directory = StoreDirectory.open(kind.over(disk, ROOT), ROOT, options.withArchive(uploader.archive), metrics);
         directory.chunkManifestsWhen(() -> schedule.nextInt(10) > 0);
         return directory;
     }
@@ -69,8 +84,21 @@ class StreamStoreModelTest {
         return StoreOperation.random(random, paged);
     }
 
+    private void archiveSometimes(StreamStore store, StoreModel model) {
+        if (archived && schedule.nextInt(25) == 0) {
+            uploader.upload(store, model.last - (schedule.nextBoolean() ? 0 : schedule.nextInt(30)));
+        }
+    }
+
+    private void assertArchived(StreamStore store, StoreModel model) {
+        if (archived) {
+            model.assertArchived(store, uploader.ranges().lastSequence(), schedule);
+        }
+    }
+
     private void described(long seed, Runnable test) {
         schedule.setSeed(seed);
+        uploader = new TestingUploader();
         try {
             test.run();
         } catch (RuntimeException | AssertionError e) {
@@ -80,7 +108,7 @@ class StreamStoreModelTest {
 
     @Test
     void memoryStoreDoesWhatTheModelDoes() {
-        for (long seed = 0; seed < 60; seed++) {
+        for (long seed = 0; seed < (archived ? 1 : 60); seed++) {
             long at = seed;
             described(seed, () -> {
                 Random random = new Random(at);
@@ -106,6 +134,7 @@ class StreamStoreModelTest {
         assertThat(metrics.damagedCount()).isZero();
         assertThat(sawRuns).isTrue();
         assertThat(sawChunks).isTrue();
+        assertThat(sawOutlines).isEqualTo(archived);
     }
 
     private void runFile(long seed) {
@@ -118,6 +147,7 @@ class StreamStoreModelTest {
         StreamStore.Checkpoint onItsWay = null;
         for (int i = 0; i < 600; i++) {
             nextOperation(random).apply(model, store);
+            archiveSometimes(store, model);
             index++;
             if (onItsWay != null && random.nextInt(5) == 0) {
                 writeWithLuck(onItsWay, disk, random);
@@ -127,6 +157,7 @@ class StreamStoreModelTest {
                 onItsWay = store.beginCheckpoint(index, new byte[] {(byte) index});
             }
             if (random.nextInt(100) == 0) {
+                assertArchived(store, model);
                 model.assertSame(store, random);
                 if (onItsWay != null) {
                     write(onItsWay);
@@ -143,6 +174,8 @@ class StreamStoreModelTest {
                 disk = disk.processDeath();
                 directory = open(disk);
                 store = reopen(directory, index);
+                store.archive(uploader.ranges());
+                assertArchived(store, model);
                 assertThat(store.checkpointAttachment()).containsExactly((byte) index);
                 assertThat(((FileStreamStore) store).verify()).isZero();
                 model.assertSame(store, random);
@@ -184,7 +217,8 @@ class StreamStoreModelTest {
         assertThat(store.blocks.stream()
                         .map(FileBlock.class::cast)
                         .filter(block -> block.sealed && block.packFailures == 0))
-                .allMatch(block -> !block.erasing && (block.packed || !compressed));
+                .allMatch(block -> !block.erasing && (block.packed || !compressed || block instanceof HollowBlock));
+        assertThat(store.blocks).allMatch(block -> block instanceof HollowBlock || block.last > uploader.ranges().lastSequence());
     }
 
     /** Segments that are gone give their space back. */
@@ -222,12 +256,14 @@ class StreamStoreModelTest {
         assertThat(metrics.damagedCount()).isZero();
         assertThat(sawRuns).isTrue();
         assertThat(sawChunks).isTrue();
+        assertThat(sawOutlines).isEqualTo(archived);
     }
 
     private void crashAndReplay(long crash) {
         Random random = new Random(crash);
         TestingDisk disk = new TestingDisk();
         List<StoreOperation> log = new ArrayList<>();
+        NavigableMap<Long, ArchivedRanges> rangesAt = new TreeMap<>(Map.of(0L, ArchivedRanges.NONE));
         long durable = 0;
         StoreDirectory directory = open(disk);
         StreamStore store = directory.create("acc", "orders", 1);
@@ -238,6 +274,8 @@ class StreamStoreModelTest {
                 StoreOperation operation = nextOperation(random);
                 log.add(operation);
                 operation.apply(model, store);
+                archiveSometimes(store, model);
+                rangesAt.put((long) log.size(), uploader.ranges());
                 if (log.size() % 25 == 0) {
                     store.compress(compressed && random.nextInt(4) > 0);
                     if (writeWithLuck(store.beginCheckpoint(log.size(), new byte[0]), disk, random)) {
@@ -256,10 +294,13 @@ class StreamStoreModelTest {
             long from = found.isEmpty() ? 0 : found.getFirst().checkpointIndex();
             assertThat(from).isGreaterThanOrEqualTo(durable);
             store = found.isEmpty() ? directory.create("acc", "orders", 1) : directory.open(found.getFirst());
+            store.archive(rangesAt.floorEntry(from).getValue());
             model = new StoreModel(true);
             for (int i = 0; i < log.size(); i++) {
                 log.get(i).apply(model, i < from ? null : store);
+                store.archive(rangesAt.floorEntry(Math.max(from, i + 1)).getValue());
             }
+            assertArchived(store, model);
             assertThat(((FileStreamStore) store).verify()).isZero();
             model.assertSame(store, random);
         }

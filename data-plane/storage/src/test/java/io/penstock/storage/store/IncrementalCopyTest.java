@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.storage.DamagedCopyException;
 import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.disk.TestingDisk;
+import io.penstock.storage.file.TestingUploader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.NoSuchFileException;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
@@ -47,8 +50,16 @@ class IncrementalCopyTest {
         long snapshotIndex;
         TestingDisk.Fault onRequest = (file, path) -> {};
 
+        /** Shared by the replicas of an archived stream; otherwise null. */
+        final TestingUploader uploader;
+
         Replica(int segmentBytes, boolean compressed) {
-            this.options = new StoreOptions(segmentBytes, 300, 600, 3000, 4, 6);
+            this(segmentBytes, compressed, null);
+        }
+
+        Replica(int segmentBytes, boolean compressed, TestingUploader uploader) {
+            this.uploader = uploader;
+            this.options = new StoreOptions(segmentBytes, 300, 600, 3000, 4, 6).withArchive(uploader == null ? null : uploader.archive);
             this.compressed = compressed;
             directory = StoreDirectory.open(disk, ROOT, options, metrics);
             store = directory.create("acc", "A", STREAM);
@@ -70,6 +81,16 @@ class IncrementalCopyTest {
             store.beginCheckpoint(index, new byte[0]).write();
             directory.syncDirectories();
             return this;
+        }
+
+        Replica archive(long last) {
+            uploader.upload(store, last);
+            store.archive(uploader.ranges());
+            return this;
+        }
+
+        void damage(String suffix) {
+            disk.files().stream().filter(file -> file.toString().endsWith(suffix)).forEach(file -> disk.overwrite(file, new byte[50]));
         }
 
         void catchUp(Replica source) throws IOException {
@@ -110,9 +131,12 @@ class IncrementalCopyTest {
 
         List<String> content() {
             List<String> all = new ArrayList<>(List.of(store.state().toString()));
-            for (StoredMessage m = store.next(SubjectFilter.ALL, 1);
-                    m != null;
-                    m = store.next(SubjectFilter.ALL, m.sequence() + 1)) {
+            if (uploader != null) {
+                store.archive(uploader.ranges());
+            }
+            for (long at = store.nextSequence(SubjectFilter.ALL, 1); at != 0; at = store.nextSequence(SubjectFilter.ALL, at + 1)) {
+                StoredMessage m = TestingUploader.load(store, at);
+                assertThat(store.timestampOf(at)).isEqualTo(m.timestampNanos());
                 all.add(m.sequence() + " " + m.timestampNanos() + " " + m.subject() + new String(m.payload(), UTF_8));
             }
             return all;
@@ -295,16 +319,86 @@ class IncrementalCopyTest {
         assertThat(now).hasValue(6_000_000_000L);
     }
 
+    @Test
+    void aNewReplicaOfAnArchivedStreamCopiesOnlyOutlinesAndTheTail() throws IOException {
+        var uploader = new TestingUploader();
+        Replica source = new Replica(4096, false, uploader).append(1500).archive(1480).checkpoint(2);
+        Replica target = new Replica(7000, false, uploader).checkpoint(1);
+        target.catchUp(source);
+        target.assertEqualTo(source);
+        assertThat(target.throttle.fetchedBytes()).isLessThan(1500 * RECORD / 20);
+    }
+
+    @Test
+    void finishesWhileTheSourceArchivesSegmentsAheadOfIt() throws IOException {
+        var uploader = new TestingUploader();
+        Replica source = new Replica(4096, false, uploader).append(900).checkpoint(2);
+        AtomicInteger segments = new AtomicInteger();
+        source.onRequest = (file, path) -> {
+            if (file.endsWith(".range") && segments.getAndIncrement() % 8 == 0) {
+                source.append(70).archive(source.store.state().lastSequence() - 600).checkpoint(2 + segments.get());
+            }
+        };
+        // The source works on the target's stack here.
+        uploader.objects.heal();
+        Replica target = new Replica(7000, false, uploader).checkpoint(1);
+        target.catchUp(source);
+        source.onRequest = (file, path) -> {};
+        target.catchUp(source);
+        target.assertEqualTo(source);
+    }
+
+    @Test
+    void aRepairReplacesOutlinesOfWhichBothCopiesAreDamaged() throws IOException {
+        var uploader = new TestingUploader();
+        Replica source = new Replica(4096, false, uploader).append(300).archive(290).checkpoint(1);
+        Replica target = new Replica(7000, false, uploader).append(300).archive(290).checkpoint(1);
+        target.damage(".otl");
+        target.damage(".ot2");
+        mend(target, source);
+        target.assertEqualTo(source);
+    }
+
+    @Test
+    void keepsNoHollowSegmentWhoseObjectsTheSourceMayNotKnow() throws IOException {
+        var uploader = new TestingUploader();
+        Replica source = new Replica(4096, false, uploader).append(300).checkpoint(1);
+        Replica target = new Replica(4096, false, uploader).append(300).archive(300).checkpoint(2);
+        mend(target, source);
+        assertThat(target.store.load(1).subject()).isEqualTo("s.1");
+    }
+
+    @Test
+    void takesOutlinesWithoutTimesOnlyWhenNoReplicaHasThem() throws IOException {
+        var uploader = new TestingUploader();
+        Replica source = new Replica(4096, false, uploader).append(100).archive(100).checkpoint(2);
+        source.damage(".otl");
+        source.damage(".ot2");
+        Replica target = new Replica(4096, false, uploader).checkpoint(1);
+        assertThatThrownBy(() -> target.catchUp(source)).isInstanceOf(DamagedCopyException.class);
+        source.directory.transfer().unmendable(Set.of(STREAM));
+        target.catchUp(source);
+        assertThat(TestingUploader.load(target.archive(100).store, 50).timestampNanos()).isEqualTo(1050);
+    }
+
+    private static void mend(Replica target, Replica source) throws IOException {
+        String name = target.directory.transfer().fetchOne(source, StoreTransfer.Purpose.MEND, target.throttle);
+        target.store.close();
+        target.directory.transfer().installOne(name);
+        target.reopen();
+    }
+
     static LongStream seeds() {
-        return LongStream.range(0, Long.getLong("penstock.seeds", 30));
+        return LongStream.range(0, Long.getLong("penstock.seeds", 50));
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
     void equalsTheSourceAfterRandomChangesAndPowerLosses(long seed) throws IOException {
         Random random = new Random(seed);
-        Replica source = new Replica(4096 + random.nextInt(4000), random.nextBoolean());
-        Replica target = new Replica(4096 + random.nextInt(4000), random.nextBoolean());
+        TestingUploader uploader = seed % 2 == 0 ? new TestingUploader() : null;
+        Replica source = new Replica(4096 + random.nextInt(4000), random.nextBoolean(), uploader);
+        Replica target = new Replica(4096 + random.nextInt(4000), random.nextBoolean(), uploader);
         if (seed % 4 == 3) {
             source.serveAsTheRelease();
         }
@@ -339,6 +433,9 @@ class IncrementalCopyTest {
                     case 1 -> replica.store.remove(from, true);
                     case 2 -> same.longs(80, from, from + 60).forEach(each -> replica.store.remove(each, false));
                     default -> {}
+                }
+                if (step == 7 && replica.uploader != null) {
+                    replica.archive(last - same.nextInt(3) * 50L);
                 }
                 if (step == 7 || random.nextInt(3) == 0) {
                     replica.checkpoint(index);
