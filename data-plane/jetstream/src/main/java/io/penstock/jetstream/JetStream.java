@@ -155,7 +155,7 @@ public final class JetStream implements AutoCloseable {
     }
 
     private void begin() {
-        Staging.clear(storage.disk, options.storeDirectory());
+        Staging.clear(storage.disk, hosts.control().context());
         try {
             storage.recover()
                     .thenComposeAsync(

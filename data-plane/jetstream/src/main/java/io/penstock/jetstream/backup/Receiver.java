@@ -4,8 +4,8 @@ import io.penstock.broker.internal.InboundMessage;
 import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.JsError;
+import java.io.Closeable;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -78,7 +78,7 @@ final class Receiver {
 
     /** Writes chunks until the empty one that ends them. */
     void receive(Staging file, String stream) throws IOException, InterruptedException {
-        try (OutputStream out = file.write()) {
+        try (Closeable _ = file.open()) {
             while (true) {
                 Chunk chunk = chunks.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
                 if (chunk == null) {
@@ -92,19 +92,19 @@ final class Receiver {
                 if (chunk.bytes().length == 0) {
                     return;
                 }
-                write(out, chunk);
+                write(file, chunk);
             }
         }
     }
 
-    private void write(OutputStream out, Chunk chunk) throws IOException {
+    private void write(Staging file, Chunk chunk) throws IOException {
         if (flooded) {
             throw new ArchiveException("chunks come faster than they are answered");
         }
         if (room.full() || (most >= 0 && total + chunk.bytes().length > most)) {
             throw JsError.STORAGE_RESOURCES_EXCEEDED.raise();
         }
-        out.write(chunk.bytes());
+        file.write(chunk.bytes());
         long written = total + chunk.bytes().length;
         total = written;
         waiting.addAndGet(-chunk.bytes().length - OVERHEAD);

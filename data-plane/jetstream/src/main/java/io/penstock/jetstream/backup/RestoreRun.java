@@ -3,10 +3,12 @@ package io.penstock.jetstream.backup;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.AccountQuotas;
+import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.Lifecycle;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.loop.LoopContext;
+import io.penstock.jetstream.move.UploadPace;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.RestoredStream;
@@ -37,6 +39,8 @@ final class RestoreRun {
     private static final int PIECE = 256 << 10;
     private static final int IN_FLIGHT = 4;
     private static final long PAUSE_NANOS = 20_000_000L;
+
+    private static final long MAX_UPLOAD_WAIT_NANOS = 120_000_000_000L;
 
     /** The last record holds consumers and message ids. */
     private static final int MOST_END = 64 << 20;
@@ -257,7 +261,7 @@ final class RestoreRun {
             account.quotas()
                     .addStream(
                             target.config(),
-                            bytes,
+                            Resources.restoredLocally(account, target.config(), bytes),
                             consumers,
                             granted,
                             error -> done.completeExceptionally(new RefusedException(error)));
@@ -325,7 +329,10 @@ final class RestoreRun {
             outcome(broken);
         }
         while (receiver.room().behind()) {
-            onLoop(control, done -> control.loop().schedule(PAUSE_NANOS, () -> done.complete(null)));
+            pause();
+        }
+        if (terms.spills()) {
+            awaitUploads();
         }
         requireMemory(body.length);
         if (receiver.room().full()) {
@@ -353,6 +360,20 @@ final class RestoreRun {
                 waiter.applied(new ApplyResult.Refused(e.error()));
             }
         });
+    }
+
+    private void pause() throws IOException, InterruptedException {
+        onLoop(control, done -> control.loop().schedule(PAUSE_NANOS, () -> done.complete(null)));
+    }
+
+    private void awaitUploads() throws IOException, InterruptedException {
+        Step<Boolean> behind = done -> done.complete(UploadPace.mustWait(writable(), hidden));
+        for (long waited = 0; onLoop(group.loopContext(), behind); waited += PAUSE_NANOS) {
+            if (waited >= MAX_UPLOAD_WAIT_NANOS) {
+                throw new IOException("uploads to the archive have stalled");
+            }
+            pause();
+        }
     }
 
     private ObjectNode complete(byte[] end) throws IOException, InterruptedException {

@@ -41,8 +41,9 @@ public final class Restores {
      * @param rules what consumers must obey; called on another thread
      * @param consumers most consumers, 0 for any number
      * @param mostBytes most bytes of the archive, -1 for any number
+     * @param spills whether the stream archives, so that the backup may be larger than the disk
      */
-    public record Terms(UnaryOperator<ConsumerConfig> rules, int consumers, long mostBytes) {}
+    public record Terms(UnaryOperator<ConsumerConfig> rules, int consumers, long mostBytes, boolean spills) {}
 
     /**
      * A request for a restore.
@@ -82,7 +83,7 @@ public final class Restores {
         }
         Staging file;
         try {
-            file = Staging.create(control.options().disk(), control.options().storeDirectory());
+            file = Staging.create(control, terms.spills());
         } catch (IOException e) {
             LOG.error("no file for a restore in {}: {}", control.options().storeDirectory(), e.toString());
             sessions.leave(account);
@@ -122,7 +123,7 @@ public final class Restores {
     }
 
     private static TarSnapshot.Terms tarTerms(Request request, Terms terms) {
-        long node = request.group().options().maxStorage();
+        long node = terms.spills() ? Spill.MAX_BYTES : request.group().options().maxStorage();
         long room = terms.mostBytes() < 0 || (node >= 0 && node < terms.mostBytes()) ? node : terms.mostBytes();
         long first;
         try {

@@ -27,6 +27,9 @@ public final class RequestRouter {
     /** Bounds the requests that run in slices. While so many are under way, the others stay in their queue. */
     private static final int MAX_SLICED_REQUESTS = 16;
 
+    /** Bounds the requests that read the archive without counting as sliced requests. */
+    private static final int MAX_PARKED_REQUESTS = 64;
+
     private final GroupHosts hosts;
     private final AccountStreams streams;
     private final AccountContext account;
@@ -37,6 +40,8 @@ public final class RequestRouter {
     private int waitingCost;
     private int pauses;
     private int sliced;
+    private int parked;
+    private boolean archiveFailing;
 
     /** Publishes that reached the node before this moment have their outcome. */
     private long writesSettledAt = Long.MIN_VALUE;
@@ -79,6 +84,30 @@ public final class RequestRouter {
         if (sliced-- == MAX_SLICED_REQUESTS) {
             wake();
         }
+    }
+
+    /** Lets the queue pass a begun request that waits for the archive; false when too many do. */
+    public boolean park() {
+        if (parked == MAX_PARKED_REQUESTS) {
+            return false;
+        }
+        parked++;
+        ended();
+        return true;
+    }
+
+    /** Takes the place of {@link #ended} for a parked request. */
+    public void endedParked() {
+        parked--;
+    }
+
+    /** Whether the last fetch for a request failed. */
+    public boolean archiveFailing() {
+        return archiveFailing;
+    }
+
+    public void archiveFailing(boolean failing) {
+        archiveFailing = failing;
     }
 
     /** Requests in the queue. Any thread. */

@@ -107,7 +107,7 @@ final class Importer implements LeaderTask {
         if (stream == null) {
             later(PAUSE);
         } else if (stream.phase() == Phase.IMPORTING) {
-            copyAfter(stream.store().state().lastSequence());
+            copyInto(stream);
         } else {
             group.assignments()
                     .moved(assignment.account(), assignment.stream(), assignment.generation(), assignment.version());
@@ -116,11 +116,12 @@ final class Importer implements LeaderTask {
     }
 
     /** Only one page is in the log at a time, so a page that fails to commit cannot leave a gap. */
-    private void copyAfter(long sequence) {
+    private void copyInto(StreamMachine stream) {
+        long sequence = stream.store().state().lastSequence();
         ReadAhead fetched = ahead;
         ahead = null;
         // Publishers wait for a fenced stream, so its last pages are not held back.
-        if (life.is(State.COPYING) && (group.room().full() || group.room().behind())) {
+        if (life.is(State.COPYING) && (group.room().full() || group.room().behind() || UploadPace.mustWait(group, stream))) {
             later(PAUSE);
         } else {
             await(

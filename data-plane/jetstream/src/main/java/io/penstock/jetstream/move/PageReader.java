@@ -2,10 +2,13 @@ package io.penstock.jetstream.move;
 
 import io.penstock.jetstream.consumer.context.ColdReads;
 import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.loop.ArchiveFetch;
 import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.storage.NotCachedException;
+import io.penstock.storage.ReadFailedException;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StreamStore;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +24,7 @@ final class PageReader {
 
     private final GroupContext group;
     private final ColdReads coldReads;
+    private final ArchiveFetch archive;
     private final StreamMachine stream;
     private final int bytes;
     private final long began;
@@ -32,6 +36,7 @@ final class PageReader {
     PageReader(GroupContext group, ColdReads coldReads, StreamMachine stream, long after, int bytes) {
         this.group = group;
         this.coldReads = coldReads;
+        this.archive = ArchiveFetch.withDeadline(group.loopContext(), stream.account());
         this.stream = stream;
         this.last = after;
         this.bytes = bytes;
@@ -51,8 +56,24 @@ final class PageReader {
                 throw new StorageException("this node no longer leads the stream");
             }
             fill(prefetched);
+        } catch (NotCachedException miss) {
+            if (isLate()) {
+                complete(false);
+            } else {
+                archive.start(stream.store(), miss, this::fetched);
+            }
         } catch (StorageException e) {
             result.completeExceptionally(e);
+        }
+    }
+
+    private void fetched(ReadFailedException failure) {
+        if (failure == null) {
+            resume(false);
+        } else if (count > 0) {
+            complete(false);
+        } else {
+            result.completeExceptionally(failure);
         }
     }
 
@@ -61,9 +82,9 @@ final class PageReader {
         StreamStore store = stream.store();
         long next = store.nextSequence(SubjectFilter.ALL, last + 1);
         for (boolean ready = prefetched; next > 0 && out.length() < bytes && count < MAX_MESSAGES; ready = false) {
-            Runnable prefetch = ready ? null : store.prefetch(next);
+            Runnable prefetch = ready ? null : ArchiveFetch.diskRead(store, next);
             if (prefetch != null) {
-                if (count > 0 && group.loop().steady() - began > MAX_NANOS) {
+                if (isLate()) {
                     break;
                 }
                 coldReads.read(stream.account(), prefetch, () -> resume(true));
@@ -74,6 +95,15 @@ final class PageReader {
             count++;
             next = store.nextSequence(SubjectFilter.ALL, last + 1);
         }
-        result.complete(new Page(out.toBytes(), last, next == 0));
+        complete(next == 0);
+    }
+
+    private boolean isLate() {
+        return count > 0 && group.loop().steady() - began > MAX_NANOS;
+    }
+
+    private void complete(boolean atEnd) {
+        archive.release();
+        result.complete(new Page(out.toBytes(), last, atEnd));
     }
 }

@@ -1,11 +1,13 @@
 package io.penstock.jetstream.schedule;
 
+import io.penstock.jetstream.loop.ArchiveFetch;
 import io.penstock.jetstream.state.ScheduleRecord;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.schedule.Schedule;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.protocol.schedule.TimeZones;
 import io.penstock.protocol.schedule.Timing;
+import io.penstock.storage.NotCachedException;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
@@ -31,6 +33,7 @@ final class Firings {
     private int size;
     private int fired;
     private StorageException unreadable;
+    private NotCachedException miss;
 
     Firings(StreamMachine stream, long now) {
         this.store = stream.store();
@@ -58,6 +61,9 @@ final class Firings {
             } else {
                 fire(message, schedule, due, zone, readAhead);
             }
+        } catch (NotCachedException e) {
+            miss = e;
+            record.plan(sequence, due, now + Timing.SECOND);
         } catch (StorageException e) {
             unreadable = e;
             record.plan(sequence, due, now + UNREADABLE_PAUSE_NANOS);
@@ -68,7 +74,7 @@ final class Firings {
         if (sequence >= lastRead && sequence - lastRead < READ_AHEAD_MESSAGES) {
             return true;
         }
-        Runnable read = store.prefetch(sequence);
+        Runnable read = ArchiveFetch.diskRead(store, sequence);
         if (read != null) {
             reads.add(read);
             lastRead = sequence;
@@ -112,6 +118,11 @@ final class Firings {
 
     int fired() {
         return fired;
+    }
+
+    /** A sampled message that was archived before the stream allowed schedules, or null. Its firing is put off. */
+    NotCachedException miss() {
+        return miss;
     }
 
     /** The last failure to read a message, or null. */

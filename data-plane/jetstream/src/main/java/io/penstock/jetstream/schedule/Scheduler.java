@@ -3,6 +3,7 @@ package io.penstock.jetstream.schedule;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.config.MetadataFlag;
 import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.loop.ArchiveFetch;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.PublishResult;
 import io.penstock.jetstream.state.ScheduleRecord;
@@ -36,6 +37,7 @@ public final class Scheduler implements StreamFeature {
     private final StreamLeader stream;
     private final GroupLoop loop;
     private final ScheduleIndex index;
+    private final ArchiveFetch archive;
     private boolean running;
 
     /** Whether a record or a read is under way, or a pause after one. */
@@ -50,6 +52,7 @@ public final class Scheduler implements StreamFeature {
         this.stream = stream;
         this.loop = stream.group().loop();
         this.index = stream.machine().features().schedules();
+        this.archive = ArchiveFetch.withoutDeadline(stream.group().loopContext(), stream.machine().account());
     }
 
     @Override
@@ -68,6 +71,7 @@ public final class Scheduler implements StreamFeature {
     @Override
     public void stop() {
         running = false;
+        archive.release();
         cancel();
     }
 
@@ -127,6 +131,11 @@ public final class Scheduler implements StreamFeature {
     }
 
     private void propose(Firings firings) {
+        if (firings.miss() != null && !archive.waiting()) {
+            archive.start(stream.machine().store(), firings.miss(), failure -> {
+                error = failure == null ? error : JsError.STREAM_GENERAL_ERROR.of(failure.description());
+            });
+        }
         if (firings.unreadable() != null) {
             LOG.warn(
                     "stream {}: a schedule waits, because a message cannot be read: {}",

@@ -2,7 +2,6 @@ package io.penstock.jetstream.state;
 
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.CorruptRecordException;
-import io.penstock.storage.StoredMessage;
 
 /**
  * Lets the leader of a replicated stream read the messages that a tick will read, before it proposes the tick.
@@ -32,7 +31,7 @@ public final class ExpiryCheck {
     public boolean passes(long now, boolean limited) {
         int most = limited ? MOST_WITH_LIMIT : MOST;
         try {
-            stream.expiry().peek(now + MARGIN_NANOS, most, stream.store()::load);
+            stream.expiry().peek(now + MARGIN_NANOS, most, stream.store()::timestampOf);
             if (stream.config().maxAge() > 0) {
                 readOldest(now + MARGIN_NANOS - stream.config().maxAge(), most);
             }
@@ -44,12 +43,12 @@ public final class ExpiryCheck {
 
     private void readOldest(long horizon, int most) {
         for (int left = most; left > 0; ) {
-            StoredMessage message = stream.store().next(SubjectFilter.ALL, next);
-            if (message == null || message.timestampNanos() > horizon) {
+            long sequence = stream.store().nextSequence(SubjectFilter.ALL, next);
+            if (sequence == 0 || stream.store().timestampOf(sequence) > horizon) {
                 return;
             }
-            next = message.sequence() + 1;
-            if (!stream.expiry().isEndless(message.sequence())) {
+            next = sequence + 1;
+            if (!stream.expiry().isEndless(sequence)) {
                 left--;
             }
         }

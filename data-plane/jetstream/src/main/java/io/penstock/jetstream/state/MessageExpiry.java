@@ -1,17 +1,20 @@
 package io.penstock.jetstream.state;
 
-import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.index.ExpiryIndex;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
+import io.penstock.storage.StreamStore;
 import java.nio.charset.StandardCharsets;
 
 /** Removes messages at the end of their own lifetime or of the stream's {@code max_age}. */
 final class MessageExpiry {
     /** Messages that a tick without a limit of its own removes at most. All releases share this number. */
     private static final int PER_TICK = 10_000;
+
+    /** @param loaded null in a stream with archived messages, where only the local indexes are read */
+    private record Candidate(long sequence, long timestampNanos, StoredMessage loaded) {}
 
     private MessageExpiry() {}
 
@@ -36,19 +39,29 @@ final class MessageExpiry {
         if (!stream.expiry().isEndless(state.firstSequence())) {
             return state.firstTimestampNanos();
         }
-        StoredMessage message = nextWithAge(stream);
+        Candidate message = nextWithAge(stream);
         return message == null ? Long.MAX_VALUE : message.timestampNanos();
     }
 
     /** The oldest message that {@code max_age} applies to, or null. Messages that never expire are passed only once. */
-    private static StoredMessage nextWithAge(StreamMessages stream) {
+    private static Candidate nextWithAge(StreamMessages stream) {
         ExpiryIndex expiry = stream.expiry();
         long sequence = stream.store().nextSequence(SubjectFilter.ALL, expiry.endlessBelow());
         while (sequence > 0 && expiry.isEndless(sequence)) {
             expiry.endlessBelow(sequence + 1);
             sequence = stream.store().nextSequence(SubjectFilter.ALL, sequence + 1);
         }
-        return sequence == 0 ? null : stream.store().load(sequence);
+        return sequence == 0 ? null : read(stream.store(), sequence);
+    }
+
+    /** Null when the message is not held. All replicas take the same branch, whichever segments they still have. */
+    private static Candidate read(StreamStore store, long sequence) {
+        if (store.archivedBytes() > 0) {
+            long time = store.timestampOf(sequence);
+            return time < 0 ? null : new Candidate(sequence, time, null);
+        }
+        StoredMessage message = store.load(sequence);
+        return message == null ? null : new Candidate(sequence, message.timestampNanos(), message);
     }
 
     /**
@@ -68,7 +81,7 @@ final class MessageExpiry {
         }
         long horizon = now - stream.config().maxAge();
         for (; left > 0 && stream.config().maxAge() > 0; left--) {
-            StoredMessage message = nextWithAge(stream);
+            Candidate message = nextWithAge(stream);
             if (message == null || message.timestampNanos() > horizon) {
                 return;
             }
@@ -77,27 +90,29 @@ final class MessageExpiry {
     }
 
     private static void end(StreamMessages stream, long sequence, long now, boolean legacy) {
-        StoredMessage message = stream.store().load(sequence);
+        Candidate message = read(stream.store(), sequence);
         if (message != null) {
             end(stream, message, now, legacy);
         }
     }
 
-    private static void end(StreamMessages stream, StoredMessage message, long now, boolean legacy) {
-        stream.remove(message.sequence(), message.subject(), false);
+    private static void end(StreamMessages stream, Candidate message, long now, boolean legacy) {
+        StreamStore store = stream.store();
+        String subject = message.loaded == null ? store.subjectOf(message.sequence) : message.loaded.subject();
         long markerTtl = stream.config().subjectDeleteMarkerTtl();
-        if (markerTtl > 0
-                && stream.store().subject(message.subject()) == null
-                && !isMarker(message.headers(), legacy)) {
-            stream.storeMarker(message.subject(), Math.min(markerTtl, GoTime.LONGEST_WAIT), now);
+        boolean leavesMarker = markerTtl > 0 && !isMarker(store, message, legacy);
+        stream.remove(message.sequence, subject, false);
+        if (leavesMarker && store.subject(subject) == null) {
+            stream.storeMarker(subject, Math.min(markerTtl, GoTime.LONGEST_WAIT), now);
         }
     }
 
-    private static boolean isMarker(byte[] headers, boolean legacy) {
-        if (legacy) {
-            return new String(headers, StandardCharsets.ISO_8859_1).contains("\nNats-Marker-Reason:");
+    private static boolean isMarker(StreamStore store, Candidate message, boolean legacy) {
+        if (message.loaded == null) {
+            return store.isDeleteMarker(message.sequence);
         }
-        String reason = Headers.value(headers, "Nats-Marker-Reason");
-        return (reason != null && !reason.isEmpty()) || "PURGE".equals(Headers.value(headers, "KV-Operation"));
+        return legacy
+                ? new String(message.loaded.headers(), StandardCharsets.ISO_8859_1).contains("\nNats-Marker-Reason:")
+                : message.loaded.isDeleteMarker();
     }
 }

@@ -12,7 +12,15 @@ final class StateHash {
     static long of(byte[] encodedState, StreamStore store) {
         long hash = Arrays.hashCode(encodedState);
         hash = hash * 31 + store.state().hashCode();
-        for (StoredMessage m = store.next(SubjectFilter.ALL, 1);
+        // Replicas share the objects, so only the indexes of archived messages can differ.
+        long sequence = 0;
+        for (long left = store.archivedBytes(); left > 0; left -= store.storedSize(sequence)) {
+            sequence = store.nextSequence(SubjectFilter.ALL, sequence + 1);
+            hash = hash * 31 + sequence;
+            hash = hash * 31 + store.timestampOf(sequence);
+            hash = hash * 31 + store.subjectOf(sequence).hashCode();
+        }
+        for (StoredMessage m = store.next(SubjectFilter.ALL, sequence + 1);
                 m != null;
                 m = store.next(SubjectFilter.ALL, m.sequence() + 1)) {
             hash = hash * 31 + m.sequence();

@@ -4,6 +4,7 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.DamagedMessageException;
+import io.penstock.storage.NotCachedException;
 import io.penstock.storage.ReadFailedException;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.SubjectState;
@@ -56,6 +57,9 @@ public final class DeleteMarkers {
         StoredMessage last;
         try {
             last = stream.store().load(held.lastSequence());
+        } catch (NotCachedException e) {
+            // The index has only the whole size, which is more than the payload plus what a marker adds.
+            return length <= stream.store().storedSize(held.lastSequence());
         } catch (DamagedMessageException | ReadFailedException e) {
             return false;
         }

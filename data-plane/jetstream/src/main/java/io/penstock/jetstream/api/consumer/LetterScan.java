@@ -4,12 +4,15 @@ import io.penstock.jetstream.consumer.deadletter.LetterHeaders;
 import io.penstock.jetstream.consumer.deadletter.LetterPage;
 import io.penstock.jetstream.consumer.deadletter.LetterReply;
 import io.penstock.jetstream.consumer.deadletter.LetterRequest;
+import io.penstock.jetstream.loop.ArchiveFetch;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
 import io.penstock.jetstream.state.consumer.Selection;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
+import io.penstock.storage.NotCachedException;
+import io.penstock.storage.ReadFailedException;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
@@ -28,6 +31,7 @@ final class LetterScan {
     private final Consumer<LetterReply> reply;
     private final SubjectFilter filter;
     private final long last;
+    private final ArchiveFetch archive;
     private final Iterator<Long> named;
     private final List<RedrivenMessage> letters = new ArrayList<>();
 
@@ -50,6 +54,7 @@ final class LetterScan {
         this.last = selection.last() == 0 ? stream.machine().store().state().lastSequence() : selection.last();
         this.named =
                 selection.sequences().stream().filter(s -> s > read.after()).iterator();
+        this.archive = ArchiveFetch.withDeadline(stream.group().loopContext(), stream.account().name());
         this.upTo = read.after();
     }
 
@@ -59,12 +64,36 @@ final class LetterScan {
         }
         try {
             if (fill(stream.machine().store())) {
-                LetterPage page = new LetterPage(stream.identity(), last, upTo, scanned, skipped, bytes, letters);
-                reply.accept(LetterReply.ok(page.encode()));
+                sendPage();
+            }
+        } catch (NotCachedException miss) {
+            if (scanned > 0) {
+                // A page waits for the archive only once, so that it arrives before its request times out.
+                sendPage();
+            } else {
+                archive.start(stream.machine().store(), miss, this::fetched);
             }
         } catch (StorageException e) {
-            reply.accept(LetterReply.refused("message " + next + " of stream " + stream.name() + " can not be read"));
+            refuse();
         }
+    }
+
+    private void fetched(ReadFailedException failure) {
+        if (failure == null) {
+            run();
+        } else {
+            refuse();
+        }
+    }
+
+    private void sendPage() {
+        archive.release();
+        LetterPage page = new LetterPage(stream.identity(), last, upTo, scanned, skipped, bytes, letters);
+        reply.accept(LetterReply.ok(page.encode()));
+    }
+
+    private void refuse() {
+        reply.accept(LetterReply.refused("message " + next + " of stream " + stream.name() + " can not be read"));
     }
 
     /** Answers false when it goes on after a read from the disk. */
@@ -76,7 +105,7 @@ final class LetterScan {
                 return true;
             }
             boolean exists = store.nextSequence(SubjectFilter.ALL, next, next) != 0;
-            Runnable prefetch = exists && next != prefetched ? store.prefetch(next) : null;
+            Runnable prefetch = exists && next != prefetched ? ArchiveFetch.diskRead(store, next) : null;
             if (prefetch != null) {
                 prefetched = next;
                 stream.ledConsumers().readCold(prefetch, this::run);

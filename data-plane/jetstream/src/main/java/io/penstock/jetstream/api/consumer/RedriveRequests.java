@@ -47,6 +47,9 @@ public final class RedriveRequests {
 
     private static final int MOST_PAGES = 1_024;
 
+    /** Pages from the archive are slow, and the answer must come before the client gives up. */
+    private static final long MAX_COUNTING_NANOS = 4_000_000_000L;
+
     /** How many requests of one account may be counting on this loop. */
     private static final int MOST_COUNTING = 16;
 
@@ -212,7 +215,8 @@ public final class RedriveRequests {
                 bytes += page.bytes();
                 skipped += page.skipped();
                 scanned += page.scanned();
-                if (!page.isLast() && scanned < MOST_COUNTED && ++pages < MOST_PAGES) {
+                boolean late = stream.group().loop().steady() - call.heard() > MAX_COUNTING_NANOS;
+                if (!page.isLast() && !late && scanned < MOST_COUNTED && ++pages < MOST_PAGES) {
                     askAfter(page.upTo());
                     return;
                 }

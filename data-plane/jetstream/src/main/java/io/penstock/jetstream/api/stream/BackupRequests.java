@@ -29,6 +29,7 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -143,6 +144,9 @@ public final class BackupRequests {
             }
             return consumer;
         };
-        return new Restores.Terms(check, limit, most < 0 ? -1 : most + SLACK);
+        boolean spills = options.archive() != null && ArchivePolicy.of(config).enabled();
+        long archived = spills ? Resources.archiveRoom(account.context()) : 0;
+        boolean unlimited = most < 0 || archived > Long.MAX_VALUE - SLACK - most;
+        return new Restores.Terms(check, limit, unlimited ? -1 : most + archived + SLACK, spills);
     }
 }

@@ -5,6 +5,7 @@ import io.penstock.jetstream.host.ApiCall;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.MessageGetRequest;
+import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.SubjectState;
 
@@ -71,8 +72,9 @@ final class BatchGet implements SlicedRequest.Work {
             if (read != null) {
                 return request.after(read);
             }
+            StoredMessage message = store.load(sequence);
             pending = Math.max(0, pending - 1);
-            reply.next(store.load(sequence), pending);
+            reply.next(message, pending);
             from++;
         }
         if (reply.isEmpty()) {

@@ -237,6 +237,6 @@ public final class DirectGet {
             }
             upTo--;
         }
-        SlicedRequest.start(call, group, stream, new MultiLastGet(reply, request, upTo, store));
+        SlicedRequest.start(call, group, stream, new MultiLastGet(call.account().context(), reply, request, upTo, store));
     }
 }

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api.stream;
 
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.loop.ArchiveFetch;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
@@ -64,6 +65,11 @@ final class DirectReply {
         return messages >= maxMessages || bytes >= maxBytes;
     }
 
+    /** Whether one step sends a further message after so many. */
+    boolean fitsStep(int count, long size) {
+        return count < maxMessages && size < Math.min(maxBytes, STEP_BYTES);
+    }
+
     /** Whether the present step has sent enough. The count then begins anew. */
     boolean endsStep() {
         if (stepMessages < STEP_MESSAGES && stepBytes < STEP_BYTES) {
@@ -80,7 +86,7 @@ final class DirectReply {
             return null;
         }
         prefetched = sequence;
-        return stream.store().prefetch(sequence);
+        return ArchiveFetch.diskRead(stream.store(), sequence);
     }
 
     /** Sends one message of several; {@code pending} are left behind it. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.stream.SlicedRequest.Next;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.loop.ArchiveFetch;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
@@ -12,6 +13,7 @@ import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.MessageGetRequest;
+import io.penstock.storage.NotCachedException;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 import java.nio.ByteBuffer;
@@ -41,6 +43,9 @@ final class MessageScan implements SlicedRequest.Work {
 
     /** Steps of one request. The control plane asks again for the rest. */
     private static final int MAX_STEPS = 128;
+
+    /** What a fetch from the archive counts for in {@link #MAX_STEPS}. */
+    private static final int FETCH_STEPS = 16;
 
     /** A step takes about a tenth of a millisecond, since a search may keep the loop busy for seconds. */
     private static final int STEP_MESSAGES = 256;
@@ -98,6 +103,7 @@ final class MessageScan implements SlicedRequest.Work {
     public Next step(StreamStore store, SlicedRequest sliced) {
         long last = Math.min(request.to(), store.state().lastSequence());
         Runnable coldRead = null;
+        NotCachedException miss = null;
         if (position <= last) {
             long from = position;
             long end = Slices.isIndexed(filter) ? last : Math.min(last, store.sliceEnd(from, STEP_SUBJECTS));
@@ -106,13 +112,21 @@ final class MessageScan implements SlicedRequest.Work {
                 counted += store.pending(filter, from, end, false);
                 position = end + 1;
             } else {
-                coldRead = read(store, end);
+                try {
+                    coldRead = read(store, end);
+                } catch (NotCachedException e) {
+                    miss = e;
+                    steps += FETCH_STEPS;
+                }
             }
             examined += position > from ? store.pending(SubjectFilter.ALL, from, position - 1, false) : 0;
         }
-        if (position > last || isDone() || ++steps == MAX_STEPS) {
+        if (position > last || isDone() || ++steps >= MAX_STEPS) {
             send(position > last ? Math.max(position, request.to() + 1) : position);
             return Next.DONE;
+        }
+        if (miss != null) {
+            throw miss;
         }
         return coldRead == null ? Next.STEP : sliced.after(coldRead);
     }
@@ -128,7 +142,7 @@ final class MessageScan implements SlicedRequest.Work {
             }
             position = sequence;
             if (!request.lastPerSubject() || store.isLastOfSubject(sequence)) {
-                Runnable coldRead = sequence == prefetched ? null : store.prefetch(sequence);
+                Runnable coldRead = sequence == prefetched ? null : ArchiveFetch.diskRead(store, sequence);
                 if (coldRead != null) {
                     prefetched = sequence;
                     return coldRead;

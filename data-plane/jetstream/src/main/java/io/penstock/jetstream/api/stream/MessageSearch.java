@@ -78,6 +78,8 @@ abstract class MessageSearch implements SlicedRequest.Work {
     }
 
     private Next found(StreamStore store, long sequence) {
+        // After a fetch from the archive the search resumes here, since the message may be gone by then.
+        position = sequence;
         answer(sequence == 0 ? null : store.load(sequence));
         return Next.DONE;
     }

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.api.stream;
 
+import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.api.stream.SlicedRequest.Next;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.protocol.SubjectFilter;
@@ -23,6 +24,7 @@ final class MultiLastGet implements SlicedRequest.Work {
     /** Subjects whose older messages are searched in one step. */
     private static final int SEARCHES = 64;
 
+    private final AccountContext account;
     private final DirectReply reply;
     private final SubjectFilter filter;
     private final long lowest;
@@ -32,6 +34,10 @@ final class MultiLastGet implements SlicedRequest.Work {
     /** Subjects with messages on both sides of {@link #upTo}. */
     private final ArrayDeque<String> unresolved = new ArrayDeque<>();
 
+    /** Messages loaded before the first is sent, by sequence. The account is charged for them. */
+    private Map<Long, StoredMessage> gathered = Map.of();
+
+    private long gatheredBytes;
     private long upTo;
     private String after;
     private boolean listed;
@@ -43,7 +49,8 @@ final class MultiLastGet implements SlicedRequest.Work {
     private int position;
 
     /** @param upTo 0 for the end of the stream */
-    MultiLastGet(DirectReply reply, MessageGetRequest request, long upTo, StreamStore store) {
+    MultiLastGet(AccountContext account, DirectReply reply, MessageGetRequest request, long upTo, StreamStore store) {
+        this.account = account;
         this.reply = reply;
         this.filter = SubjectFilter.of(
                 request.multiLast().stream().map(Subjects::fromUtf8).toList());
@@ -68,10 +75,43 @@ final class MultiLastGet implements SlicedRequest.Work {
                 reply.status("404 No Results");
                 return Next.DONE;
             }
-            sequences =
+            long[] sorted =
                     lasts.values().stream().mapToLong(Long::longValue).sorted().toArray();
+            if (store.archivedBytes() > 0) {
+                gather(store, sorted);
+            }
+            sequences = sorted;
         }
         return send(store);
+    }
+
+    /**
+     * Loads what the first step will send. After each fetch from the archive the request catches up again, so a subject
+     * that is written meanwhile stays in the result.
+     */
+    private void gather(StreamStore store, long[] sorted) {
+        Map<Long, StoredMessage> earlier = gathered;
+        close();
+        gathered = new HashMap<>();
+        for (long sequence : sorted) {
+            long size = store.storedSize(sequence);
+            if (!reply.fitsStep(gathered.size(), gatheredBytes) || account.memoryRefusal(size) != null) {
+                return;
+            }
+            if (size > 0) {
+                gathered.put(sequence, earlier.containsKey(sequence) ? earlier.get(sequence) : store.load(sequence));
+                gatheredBytes += size;
+                account.shared().memory().charge(size);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        if (gatheredBytes > 0) {
+            account.shared().memory().charge(-gatheredBytes);
+            gatheredBytes = 0;
+        }
     }
 
     private boolean collect(StreamStore store) {
@@ -132,7 +172,8 @@ final class MultiLastGet implements SlicedRequest.Work {
             if (reply.endsStep()) {
                 return Next.STEP;
             }
-            StoredMessage message = store.load(sequences[position]);
+            long sequence = sequences[position];
+            StoredMessage message = gathered.containsKey(sequence) ? gathered.get(sequence) : store.load(sequence);
             if (message != null) {
                 reply.next(message, sequences.length - position - 1L);
             }

@@ -4,10 +4,15 @@ import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.ResponseTypes;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.host.RequestRouter;
+import io.penstock.jetstream.loop.ArchiveFetch;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.storage.NotCachedException;
+import io.penstock.storage.ReadFailedException;
 import io.penstock.storage.StreamStore;
+import java.io.IOException;
 
 /**
  * Runs a request whose cost grows with its stream in bounded steps. The first step runs at once, so a small request is
@@ -25,6 +30,7 @@ final class SlicedRequest {
 
     /** One request. It sends its own answer. */
     interface Work {
+        /** A step that throws {@link NotCachedException} runs again once the message is fetched. */
         Next step(StreamStore store, SlicedRequest request);
 
         /** Answers after a step threw, or after the stream went away. */
@@ -41,6 +47,10 @@ final class SlicedRequest {
     private final StreamMachine stream;
     private final Work work;
     private boolean ended;
+    private boolean parked;
+
+    /** Null until the request meets an archived message. */
+    private ArchiveFetch archive;
 
     private SlicedRequest(ApiCall call, GroupContext group, StreamMachine stream, Work work) {
         this.call = call;
@@ -98,7 +108,7 @@ final class SlicedRequest {
 
     private boolean step() {
         try {
-            Next next = work.step(stream.store(), this);
+            Next next = stepOrFetch();
             if (next == Next.DONE) {
                 end();
             }
@@ -106,6 +116,33 @@ final class SlicedRequest {
         } catch (RuntimeException e) {
             fail(e);
             return false;
+        }
+    }
+
+    private Next stepOrFetch() {
+        try {
+            return work.step(stream.store(), this);
+        } catch (NotCachedException miss) {
+            RequestRouter requests = call.account().requests();
+            parked = parked || requests.park();
+            // A request that is not parked holds up the account's queue, which must keep moving in an outage.
+            if (!parked && requests.archiveFailing()) {
+                throw ReadFailedException.ofArchive(stream.name(), new IOException("too many requests wait"));
+            }
+            if (archive == null) {
+                archive = ArchiveFetch.withDeadline(group.loopContext(), stream.account());
+            }
+            archive.start(stream.store(), miss, this::fetched);
+            return Next.WAIT;
+        }
+    }
+
+    private void fetched(ReadFailedException failure) {
+        call.account().requests().archiveFailing(failure != null);
+        if (failure == null || group.isStopped()) {
+            resume();
+        } else {
+            fail(failure);
         }
     }
 
@@ -119,7 +156,14 @@ final class SlicedRequest {
         if (!ended) {
             ended = true;
             work.close();
-            call.account().requests().ended();
+            if (archive != null) {
+                archive.release();
+            }
+            if (parked) {
+                call.account().requests().endedParked();
+            } else {
+                call.account().requests().ended();
+            }
         }
     }
 }

@@ -10,7 +10,6 @@ import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.protocol.Subjects;
 import io.penstock.storage.StorageException;
-import io.penstock.storage.StoredMessage;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -101,8 +100,8 @@ public final class AckInterest {
         }
         try {
             boolean cold = context.store().prefetch(ack.streamSequence()) != null;
-            StoredMessage message = cold && !shared ? null : context.store().load(ack.streamSequence());
-            return message == null ? !shared : ack.hasTime(message.timestampNanos());
+            long time = cold && !shared ? -1 : context.store().timestampOf(ack.streamSequence());
+            return time < 0 ? !shared : ack.hasTime(time);
         } catch (StorageException e) {
             return !shared;
         }

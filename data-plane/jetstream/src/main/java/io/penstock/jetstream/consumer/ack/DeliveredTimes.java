@@ -5,7 +5,6 @@ import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.index.LongTable;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.storage.StorageException;
-import io.penstock.storage.StoredMessage;
 
 /**
  * Tells a consumer's acks from those for a consumer of the same names behind a leaf link, by the message time in the ack
@@ -48,8 +47,8 @@ final class DeliveredTimes {
             return false;
         }
         try {
-            StoredMessage message = context.store().load(sequence);
-            return message == null ? coversOthers : !ack.hasTime(message.timestampNanos());
+            long time = context.store().timestampOf(sequence);
+            return time < 0 ? coversOthers : !ack.hasTime(time);
         } catch (StorageException e) {
             return true;
         }

@@ -3,6 +3,7 @@ package io.penstock.jetstream.consumer.context;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.loop.ArchiveFetch;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.ApiError;
@@ -28,6 +29,10 @@ public record ConsumerContext(
 
     public StreamStore store() {
         return machine.store();
+    }
+
+    public ArchiveFetch archiveFetch() {
+        return ArchiveFetch.withoutDeadline(group().loopContext(), account.name());
     }
 
     public String streamName() {

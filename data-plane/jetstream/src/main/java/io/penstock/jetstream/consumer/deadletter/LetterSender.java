@@ -10,6 +10,8 @@ import io.penstock.jetstream.state.consumer.DeadLetterState;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.storage.NotCachedException;
+import io.penstock.storage.RemoteRead;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StoredMessage;
 import java.util.ArrayList;
@@ -91,6 +93,8 @@ final class LetterSender {
         } else {
             try {
                 send(due, target.name(), subject);
+            } catch (NotCachedException miss) {
+                steps.fetch(miss);
             } catch (StorageException e) {
                 steps.retry("message " + due.getFirst().sequence() + " or a later one can not be read");
             }
@@ -121,6 +125,9 @@ final class LetterSender {
                     ? null
                     : context.store().prefetch(letter.sequence());
             if (prefetch != null && batch.isEmpty()) {
+                if (prefetch instanceof RemoteRead) {
+                    throw new NotCachedException(letter.sequence());
+                }
                 prefetched = letter.sequence();
                 steps.read(prefetch);
                 return;

@@ -3,6 +3,8 @@ package io.penstock.jetstream.consumer.deadletter;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.loop.ArchiveFetch;
+import io.penstock.storage.NotCachedException;
 import java.util.function.Consumer;
 
 /**
@@ -17,6 +19,7 @@ final class Steps {
     private final ProgressWriter progress;
     private final Runnable step;
     private final LetterCalls calls;
+    private final ArchiveFetch archive;
 
     /** Counts the stops; what was begun before one does not go on. */
     private long run;
@@ -32,6 +35,7 @@ final class Steps {
         this.progress = progress;
         this.step = step;
         this.calls = new LetterCalls(context.account());
+        this.archive = context.archiveFetch();
     }
 
     boolean busy() {
@@ -73,6 +77,17 @@ final class Steps {
         context.shared().coldReads().read(context.account().name(), prefetch, unlessStopped(step));
     }
 
+    /** Repeats the step when an archived message has been fetched. */
+    void fetch(NotCachedException miss) {
+        archive.start(context.store(), miss, failure -> {
+            if (failure == null) {
+                step.run();
+            } else {
+                retry(failure.description());
+            }
+        });
+    }
+
     void ask(String stream, LetterRequest request, Consumer<LetterReply> done) {
         calls.ask(stream, request, done);
     }
@@ -87,6 +102,7 @@ final class Steps {
         run++;
         busy = false;
         calls.close();
+        archive.release();
         if (timer != null) {
             timer.cancel();
             timer = null;

@@ -82,6 +82,7 @@ public final class Delivery {
     }
 
     public void stop(String reason) {
+        cursor.release();
         outlet.abandon();
         if (pulls != null) {
             pulls.close(reason);

@@ -3,16 +3,23 @@ package io.penstock.jetstream.consumer.delivery;
 import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.loop.ArchiveFetch;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.RedrivenMessage;
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.storage.NotCachedException;
+import io.penstock.storage.ReadFailedException;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finds and reads the messages of one consumer without holding the loop. Owned by the loop. */
 final class MessageCursor {
     /** How far ahead a match is looked for before a search in slices begins. */
     private static final int NEARBY = 64;
+
+    private static final Logger LOG = LoggerFactory.getLogger(MessageCursor.class);
 
     private final ConsumerContext context;
     private final ProgressWriter progress;
@@ -26,6 +33,11 @@ final class MessageCursor {
     /** The message that the pool read last. */
     private long read;
 
+    /** Null until the consumer meets an archived message. */
+    private ArchiveFetch archive;
+
+    private boolean archiveFailing;
+
     /** @param wake is run when a read has ended */
     MessageCursor(ConsumerContext context, ProgressWriter progress, Runnable wake) {
         this.context = context;
@@ -36,6 +48,14 @@ final class MessageCursor {
     /** The filter or the position changed. */
     void forget() {
         searched = 0;
+        release();
+    }
+
+    /** Stops waiting for the archive, and unpins what came from it. */
+    void release() {
+        if (archive != null) {
+            archive.release();
+        }
     }
 
     /** The sequence of the next new message; 0 when there is none or the allowance is used up. */
@@ -66,19 +86,47 @@ final class MessageCursor {
         return found;
     }
 
-    /** Whether the pool is reading for this consumer. */
+    /** Whether the consumer waits for the disk or the archive. */
     boolean reading() {
-        return reading;
+        return reading || (archive != null && archive.waiting());
     }
 
-    /** A message that is held; null when it has to come from the disk first. */
+    /** A message that is held; null when it has to come from the disk or the archive first. */
     StoredMessage load(long sequence) {
         RedrivenMessage redriven = progress.live().redriven(sequence);
         if (redriven != null) {
             return redriven.stored();
         }
 
-        Runnable prefetch = sequence == read ? null : context.store().prefetch(sequence);
+        try {
+            StoredMessage message = loadStored(sequence);
+            if (message != null) {
+                release();
+            }
+            return message;
+        } catch (NotCachedException miss) {
+            if (archive == null) {
+                archive = context.archiveFetch();
+            }
+            archive.start(context.store(), miss, this::fetched);
+            return null;
+        }
+    }
+
+    private void fetched(ReadFailedException failure) {
+        if (failure != null && !archiveFailing) {
+            LOG.warn(
+                    "consumer {} of stream {} waits for the archive: {}",
+                    progress.live().name(),
+                    context.machine().name(),
+                    failure.getMessage());
+        }
+        archiveFailing = failure != null;
+        wake.run();
+    }
+
+    private StoredMessage loadStored(long sequence) {
+        Runnable prefetch = sequence == read ? null : ArchiveFetch.diskRead(context.store(), sequence);
         if (prefetch == null) {
             return context.store().load(sequence);
         }
