@@ -728,3 +728,65 @@ tests:
       - {series: 'penstock_balancer_paused{job="penstock-broker",instance="n1"}', values: 1x10 0x370}
     alert_rule_test:
       - {alertname: PenstockBalancerPaused, eval_time: 370m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_archive_failing_streams{instance="n1"}', values: 1x20}
+    alert_rule_test:
+      - alertname: PenstockArchiveFailing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: n1}
+            exp_annotations: {summary: "Node n1 cannot upload or delete archived objects.", runbook: "docs/operations/runbooks.md#archive"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_archive_failing_streams{instance="n1"}', values: 1x2 0x20}
+    alert_rule_test:
+      - {alertname: PenstockArchiveFailing, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_archive_read_failures_total{instance="n1"}', values: 0+5x20}
+    alert_rule_test:
+      - alertname: PenstockArchiveUnreadable
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: n1}
+            exp_annotations: {summary: "Node n1 cannot read archived messages.", runbook: "docs/operations/runbooks.md#archive"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_archive_read_failures_total{instance="n1"}', values: 0x17 1x3}
+    alert_rule_test:
+      - {alertname: PenstockArchiveUnreadable, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_archive_requests_running{instance="n1"}', values: 2x20}
+      - {series: 'penstock_archive_requests_total{instance="n1",operation="get"}', values: 7x20}
+    alert_rule_test:
+      - alertname: PenstockArchiveHanging
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, instance: n1}
+            exp_annotations: {summary: "Node n1 gets no answer from the object store.", runbook: "docs/operations/runbooks.md#archive"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_archive_requests_running{instance="n1"}', values: 2x20}
+      - {series: 'penstock_archive_requests_total{instance="n1",operation="get"}', values: 0+5x20}
+    alert_rule_test:
+      - {alertname: PenstockArchiveHanging, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_archive_oldest_erase_seconds{instance="n1"}', values: 3000+60x20}
+    alert_rule_test:
+      - alertname: PenstockArchiveEraseLate
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: n1}
+            exp_annotations: {summary: "Node n1 has left an erased message in the archive for over an hour.", runbook: "docs/operations/runbooks.md#archive"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_archive_oldest_erase_seconds{instance="n1"}', values: 30x20}
+    alert_rule_test:
+      - {alertname: PenstockArchiveEraseLate, eval_time: 20m, exp_alerts: []}

@@ -333,3 +333,33 @@ groups:
         annotations:
           summary: "The balancer has been paused for 6 hours, so lost nodes are not replaced."
           runbook: docs/operations/runbooks.md#balancer-blocked
+
+  - name: penstock-archive
+    rules:
+      - alert: PenstockArchiveFailing
+        expr: penstock_archive_failing_streams > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.instance }} cannot upload or delete archived objects."
+          runbook: docs/operations/runbooks.md#archive
+      - alert: PenstockArchiveUnreadable
+        expr: increase(penstock_archive_read_failures_total[3m]) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.instance }} cannot read archived messages."
+          runbook: docs/operations/runbooks.md#archive
+      - alert: PenstockArchiveHanging
+        expr: penstock_archive_requests_running > 0 and sum without (operation) (increase(penstock_archive_requests_total[3m])) == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.instance }} gets no answer from the object store."
+          runbook: docs/operations/runbooks.md#archive
+      - alert: PenstockArchiveEraseLate
+        expr: penstock_archive_oldest_erase_seconds > 3600
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.instance }} has left an erased message in the archive for over an hour."
+          runbook: docs/operations/runbooks.md#archive

@@ -127,6 +127,9 @@ broker:
     # Encrypts a new store with the Secret's key store-key; previousKey also reads store-key-previous.
     encrypted: false
     previousKey: false
+    # An S3 bucket for archived streams, used with the Secret's keys archive-access-key and archive-secret-key.
+    # usesCa is true if the endpoint's certificate is from tls.ca, not from a public authority.
+    archive: {endpoint: "", region: "", bucket: "", prefix: "", usesCa: false}
     extraConfig: ""
   lameDuck: {graceSeconds: 10, durationSeconds: 30}
   # How long a rolling update waits after a node is back, so that it catches up before the next one stops.

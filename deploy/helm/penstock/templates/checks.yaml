@@ -62,6 +62,9 @@
 {{- $faults = append $faults (printf "broker.replicas would fall from %d, which can lose streams: drain and remove each node first, then set broker.allowFewerReplicas=true" (int .spec.replicas)) }}
 {{- end }}
 {{- end }}
+{{- if ne (empty (.Values.broker.jetstream.archive).endpoint) (empty (.Values.broker.jetstream.archive).bucket) }}
+{{- $faults = append $faults "broker.jetstream.archive needs both endpoint and bucket" }}
+{{- end }}
 {{- with $faults }}
 {{- fail (printf "\n\nThe values cannot be used:\n- %s" (join "\n- " .)) }}
 {{- end }}

@@ -72,6 +72,18 @@ jetstream {
   {{- if $broker.jetstream.previousKey }}
   prev_key: $STORE_KEY_PREVIOUS
   {{- end }}
+  {{- if ($broker.jetstream.archive).bucket }}
+  archive {
+    {{- range $key, $value := omit $broker.jetstream.archive "usesCa" }}
+    {{ $key }}: {{ $value | quote }}
+    {{- end }}
+    access_key: $ARCHIVE_ACCESS_KEY
+    secret_key: $ARCHIVE_SECRET_KEY
+    {{- if $broker.jetstream.archive.usesCa }}
+    ca_file: "{{ include "penstock.caFile" . }}"
+    {{- end }}
+  }
+  {{- end }}
   {{- with $broker.jetstream.extraConfig }}
   {{- . | trim | nindent 2 }}
   {{- end }}
@@ -132,6 +144,9 @@ volumeMounts:
 {{- if gt (int $broker.replicas) 1 }}{{ $_ := set $secrets "CLUSTER_PASSWORD" "cluster-password" }}{{ end }}
 {{- if $broker.jetstream.encrypted }}{{ $_ := set $secrets "STORE_KEY" "store-key" }}{{ end }}
 {{- if $broker.jetstream.previousKey }}{{ $_ := set $secrets "STORE_KEY_PREVIOUS" "store-key-previous" }}{{ end }}
+{{- if ($broker.jetstream.archive).bucket }}
+{{- $_ := merge $secrets (dict "ARCHIVE_ACCESS_KEY" "archive-access-key" "ARCHIVE_SECRET_KEY" "archive-secret-key") }}
+{{- end }}
 # The node parses a variable as configuration, so each is put in quotes.
 {{- range $name, $key := $secrets }}
 {{- include "penstock.secretEnv" (list $ (dict (printf "RAW_%s" $name) $key)) }}
