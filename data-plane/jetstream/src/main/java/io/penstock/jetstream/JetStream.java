@@ -11,6 +11,7 @@ import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.jetstream.api.JsApi;
 import io.penstock.jetstream.api.catalog.StandaloneCatalog;
 import io.penstock.jetstream.api.catalog.StandaloneStreams;
+import io.penstock.jetstream.archive.ArchiverFigures;
 import io.penstock.jetstream.backup.Sessions;
 import io.penstock.jetstream.backup.Staging;
 import io.penstock.jetstream.config.JetStreamOptions;
@@ -252,6 +253,10 @@ public final class JetStream implements AutoCloseable {
 
     public JetStreamOptions options() {
         return options;
+    }
+
+    public ArchiverFigures archiver() {
+        return hosts.archiveJobs().figures();
     }
 
     /** What is stored and used, with each account's streams and consumers; takes a moment. */

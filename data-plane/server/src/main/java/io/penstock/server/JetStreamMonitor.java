@@ -8,6 +8,7 @@ import io.penstock.jetstream.JetStream;
 import io.penstock.jetstream.JetStreamStats;
 import io.penstock.jetstream.StorageFigures;
 import io.penstock.jetstream.account.Resources;
+import io.penstock.jetstream.archive.ArchiverFigures;
 import io.penstock.jetstream.cluster.ClusterReports;
 import io.penstock.jetstream.cluster.balance.BalancerStatus;
 import io.penstock.jetstream.cluster.hosting.GroupUsage;
@@ -89,6 +90,11 @@ final class JetStreamMonitor implements JetStreamSource {
     @Override
     public ObjectArchive archive() {
         return jetStream.options().archive();
+    }
+
+    @Override
+    public ArchiverFigures archiver() {
+        return jetStream.archiver();
     }
 
     @Override

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.JetStreamStats;
 import io.penstock.jetstream.StorageFigures;
 import io.penstock.jetstream.account.MemoryLedger;
+import io.penstock.jetstream.archive.ArchiverFigures;
 import io.penstock.jetstream.cluster.balance.BalancerStatus;
 import io.penstock.server.metrics.LatencyHistograms;
 import io.penstock.storage.archive.ObjectArchive;
@@ -92,6 +93,8 @@ public interface JetStreamSource {
 
     /** Null when the node has none. */
     ObjectArchive archive();
+
+    ArchiverFigures archiver();
 
     /** How the files fare. */
     StorageFigures storage();

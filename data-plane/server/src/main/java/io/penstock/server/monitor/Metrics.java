@@ -39,7 +39,7 @@ final class Metrics {
         if (jetStream != null) {
             metrics.jetStream(jetStream);
             BalancerMetrics.write(metrics.scrape, jetStream.balancer());
-            ArchiveMetrics.write(metrics.scrape, jetStream.archive());
+            ArchiveMetrics.write(metrics.scrape, jetStream.archive(), jetStream.archiver());
         }
         MeteringFigures metering = source.metering();
         if (metering != null) {

@@ -20,14 +20,13 @@ import org.slf4j.LoggerFactory;
 public final class ObjectArchive {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectArchive.class);
 
-    public record Figures(long uploadedBytes, long readFailures, long cacheBytes, long cacheBudget) {}
+    public record Figures(long readFailures, long cacheBytes, long cacheBudget) {}
 
     private final CountedObjects objects;
     private final RandomGenerator keys;
     private final FrameCache cache;
     private final FrameFetcher fetcher;
     private final ReadAhead readAhead;
-    private final LongAdder uploadedBytes = new LongAdder();
     private final LongAdder readFailures = new LongAdder();
 
     /**
@@ -47,7 +46,7 @@ public final class ObjectArchive {
     }
 
     public Figures figures() {
-        return new Figures(uploadedBytes.sum(), readFailures.sum(), cache.used(), cache.budget);
+        return new Figures(readFailures.sum(), cache.used(), cache.budget);
     }
 
     /** Uploads the messages under a new key and reads the object back. Blocks, and holds one frame in memory. */
@@ -55,9 +54,7 @@ public final class ObjectArchive {
             throws IOException {
         byte[] key = new byte[ArchivedObject.KEY_BYTES];
         keys.nextBytes(key);
-        ArchivedObject object = new ObjectWriter(key, first, last, compress).upload(objects, name, messages);
-        uploadedBytes.add(object.size());
-        return object;
+        return new ObjectWriter(key, first, last, compress).upload(objects, name, messages);
     }
 
     /** The object's messages from a sequence on, bypassing the cache. Only {@code next} blocks; nothing needs closing. */
