@@ -65,7 +65,8 @@ public final class ObjectArchive {
                 return reader.next();
             } catch (IOException e) {
                 report(object, e);
-                throw e;
+                // A snapshot passes this text to the tenant, so it names no bucket or path.
+                throw new IOException("the archive is unavailable", e);
             }
         };
     }

@@ -159,7 +159,7 @@ class ObjectArchiveTest {
         MessageSource reader = archive.read(write(1, 2, List.of(message(1, 4 * MIB), message(2, 1)), false), 1);
         reader.next();
         objects.fail();
-        assertThatThrownBy(reader::next).isInstanceOf(IOException.class);
+        assertThatThrownBy(reader::next).isInstanceOf(IOException.class).hasMessage("the archive is unavailable");
         objects.heal();
 
         assertSame(reader.next(), message(2, 1));
