@@ -13,6 +13,7 @@ import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.StreamSet;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -409,7 +410,7 @@ final class RestoreRun {
     private void removeHidden() {
         boolean there = hidden != null && group.streams().get(hidden.id()) == hidden;
         if (there && hidden.generation() == 0 && group.writable()) {
-            group.propose(RecordType.STREAM_DELETE, hidden.id(), new byte[0], Waiter.NOBODY);
+            group.propose(RecordType.STREAM_DELETE, hidden.id(), StreamSet.deletionOf(hidden), Waiter.NOBODY);
         }
     }
 }

@@ -22,8 +22,9 @@ public final class NodeLoops implements AutoCloseable {
             POOL_THREADS,
             Thread.ofPlatform().name("jetstream-read-", 1).daemon().factory());
 
-    private final ExecutorService remote = Executors.newThreadPerTaskExecutor(
-            Thread.ofVirtual().name("jetstream-archive-", 1).factory());
+    /** Platform threads, because a few uploads would occupy all carriers of virtual ones. Callers bound their tasks. */
+    private final ExecutorService remote = Executors.newCachedThreadPool(
+            Thread.ofPlatform().name("jetstream-archive-", 1).daemon().factory());
 
     /** @param groupLoops how many there are beside the control loop */
     public NodeLoops(int groupLoops, LatencyRecorder turns) {

@@ -1,0 +1,89 @@
+package io.penstock.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.awaitility.Awaitility.await;
+
+import io.penstock.server.TestingNode.Client;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("wire")
+class ArchiveRestoreWireTest {
+    private static final int MESSAGES = 200;
+
+    @TempDir
+    private Path directory;
+
+    private static String payload(int sequence) {
+        byte[] bytes = new byte[75_000];
+        new Random(sequence).nextBytes(bytes);
+        return Base64.getEncoder().encodeToString(bytes);
+    }
+
+    private TestingNode start() throws IOException {
+        Path configuration = Files.writeString(directory.resolve("node.conf"), """
+                listen: "127.0.0.1:-1"
+                jetstream { store_dir: "%s", max_file_store: 14M, archive { dir: "%s" } }
+                """.formatted(directory.resolve("store"), directory.resolve("objects")));
+        return TestingNode.start(directory, "-c", configuration.toString());
+    }
+
+    private static void stream(TestingNode node, String... arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                TestingNodes.cli().toString(),
+                "--no-context",
+                "--timeout=45s",
+                "--server=nats://127.0.0.1:" + node.port("nats"),
+                "stream"));
+        command.addAll(List.of(arguments));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        process.getOutputStream().close();
+        String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor()).as(text).isZero();
+    }
+
+    private long stagedObjects() throws IOException {
+        try (Stream<Path> files = Files.walk(directory.resolve("objects"))) {
+            return files.filter(file -> Files.isRegularFile(file) && file.toString().contains("/restore/")).count();
+        }
+    }
+
+    @Test
+    void backsUpAndRestoresAStreamThatExceedsTheNodesStorage() throws Exception {
+        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
+        Path backup = directory.resolve("backup");
+        try (TestingNode node = start();
+                Client client = node.connect("")) {
+            client.request(
+                    "$JS.API.STREAM.CREATE.S",
+                    "{\"name\":\"S\",\"allow_direct\":true,\"metadata\":{\"penstock.local_bytes\":\"3MiB\"}}");
+            for (int i = 1; i <= MESSAGES; i++) {
+                assertThat(client.request("S", payload(i))).doesNotContain("error");
+            }
+            stream(node, "backup", "S", backup.toString(), "--no-progress");
+            assertThat(Files.size(backup.resolve("stream.arc.s2"))).isGreaterThan(17 << 20);
+            client.request("$JS.API.STREAM.DELETE.S", "");
+
+            stream(node, "restore", backup.toString(), "--no-progress");
+
+            for (int i = 1; i <= MESSAGES; i++) {
+                assertThat(client.request("$JS.API.DIRECT.GET.S", "{\"no_hdr\":true,\"seq\":" + i + "}"))
+                        .isEqualTo(payload(i));
+            }
+            // Files vanish during the walk.
+            await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(() -> stagedObjects() == 0);
+        }
+    }
+}
