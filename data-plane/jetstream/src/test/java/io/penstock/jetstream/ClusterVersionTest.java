@@ -4,6 +4,7 @@ import static io.penstock.jetstream.TestingMembers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.consensus.link.VersionRange;
 import io.penstock.storage.segment.ChunkTable;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -83,7 +84,7 @@ class ClusterVersionTest {
         cluster.nodes.run(20 * SECOND);
         assertThat(joined("n4")).isFalse();
 
-        cluster.nodes.version("n4", 4);
+        cluster.nodes.version("n4", VersionRange.SUPPORTED.highest());
         cluster.nodes.run(20 * SECOND);
         assertThat(joined("n4")).isTrue();
     }

@@ -1,0 +1,150 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.ArchiveContents.objectNames;
+import static io.penstock.jetstream.ArchiveContents.payload;
+import static io.penstock.jetstream.ArchiveContents.readable;
+import static io.penstock.jetstream.TestingNodes.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.storage.archive.TestingObjects;
+import io.penstock.storage.disk.TestingDisk;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Three replicas share one archive through changes of leader, moves and damage. */
+class ArchiverClusterTest {
+    private final TestingNodes nodes = new TestingNodes(34);
+    private int published;
+
+    private void create() {
+        nodes.create("S", Stored.json("'subjects':['s'],'metadata':{'penstock.archive_after':'2s'}"));
+        publish(25);
+    }
+
+    private void publish(int messages) {
+        for (int i = 0; i < messages; i++) {
+            published++;
+            assertThat(nodes.publish("s", payload(published), "id" + published).path("seq").asInt()).isEqualTo(published);
+        }
+    }
+
+    private List<StreamMachine> replicas() {
+        return nodes.nodes.values().stream()
+                .flatMap(node -> node.groups.stream())
+                .flatMap(group -> group.engine.streams().all().stream())
+                .toList();
+    }
+
+    private long archived() {
+        return nodes.stream("S").machine().archive().lastSequence();
+    }
+
+    private void sweep() {
+        for (int i = 0; i < 8; i++) {
+            nodes.runWithCheckpoints(1);
+            nodes.cluster.run(9 * SECOND);
+        }
+    }
+
+    private void assertAllArchived(int messages) throws IOException {
+        sweep();
+        assertThat(archived()).isEqualTo(published);
+        assertThat(replicas()).hasSize(3);
+        for (StreamMachine replica : replicas()) {
+            assertThat(objectNames(replica)).containsExactlyInAnyOrderElementsOf(nodes.objects.names());
+            assertThat(readable(replica)).hasSize(messages);
+        }
+        assertThat(nodes.nodes.values()).allMatch(node -> node.hosts.repairCounts().diverged() == 0);
+    }
+
+    @Test
+    void aDeposedLeaderFinishesAnUploadAndReplicasCutTheirSegmentsDifferently() throws IOException {
+        create();
+        nodes.cluster.run(6 * SECOND);
+        TestingNodes.Node old = nodes.awaitLeader();
+        // Only this replica seals its open segment here.
+        old.checkpoint();
+        List<Runnable> delayed = new ArrayList<>();
+        old.loops.remote = delayed::add;
+        publish(25);
+        nodes.cluster.runUntil(() -> !delayed.isEmpty(), 10 * SECOND);
+        old.loops.remote = nodes.cluster.loop(old.name);
+        nodes.isolate(old.name);
+        delayed.forEach(old.loops.remote::execute);
+        nodes.cluster.run(15 * SECOND);
+        nodes.heal();
+        publish(5);
+        assertAllArchived(55);
+    }
+
+    @Test
+    void aReplicaWithAnotherStorePreventsUploadsUntilItIsDown() {
+        String wrong = nodes.follower();
+        nodes.misdirected.put(wrong, new TestingObjects());
+        nodes.crash(wrong, false);
+        nodes.restart(wrong);
+        create();
+        nodes.cluster.run(10 * SECOND);
+        assertThat(archived()).isZero();
+        assertThat(nodes.leader().hosts.archiveJobs().figures().failingStreams()).isOne();
+        nodes.crash(wrong, false);
+        nodes.cluster.run(20 * SECOND);
+        assertThat(archived()).isEqualTo(25);
+    }
+
+    @Test
+    void nothingIsArchivedBeforeTheClusterIsUpgraded() {
+        nodes.ofLastRelease.add(nodes.follower());
+        create();
+        nodes.cluster.run(6 * SECOND);
+        assertThat(replicas()).noneMatch(replica -> replica.archive().exists());
+        nodes.ofLastRelease.clear();
+        nodes.cluster.run(3 * SECOND);
+        assertThat(archived()).isEqualTo(25);
+    }
+
+    @Test
+    void neitherAMoveNorADeletionWhoseLeaderDiesLeavesAnObject() throws IOException {
+        create();
+        nodes.runWithCheckpoints(7);
+        List<String> before = nodes.objects.names();
+        nodes.move("S", TestingNodes.OTHER);
+        assertAllArchived(25);
+        assertThat(nodes.objects.names()).doesNotContainAnyElementsOf(before);
+
+        String leader = nodes.cluster.leader(TestingNodes.OTHER);
+        nodes.delete("S");
+        nodes.cluster.run(SECOND);
+        nodes.crash(leader, true);
+        sweep();
+        assertThat(nodes.objects.names()).isEmpty();
+        nodes.restart(leader);
+        nodes.cluster.run(10 * SECOND);
+        assertThat(replicas()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDamagedSegmentDoesNotStopUploads(boolean onAllReplicas) throws IOException {
+        create();
+        nodes.runWithCheckpoints(1);
+        for (String name : onAllReplicas ? nodes.nodes.keySet() : Set.of(nodes.leader().name)) {
+            TestingDisk disk = nodes.disks.get(name);
+            for (Path file : disk.files()) {
+                String content = new String(disk.bytes(file), StandardCharsets.ISO_8859_1);
+                if (content.contains("<3>x")) {
+                    disk.overwrite(file, content.replace("<3>x", "<3>y").getBytes(StandardCharsets.ISO_8859_1));
+                }
+            }
+        }
+        assertAllArchived(onAllReplicas ? 24 : 25);
+    }
+}
