@@ -6,7 +6,13 @@ import static io.penstock.jetstream.ArchiveContents.readable;
 import static io.penstock.jetstream.TestingNodes.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.storage.archive.TestingObjects;
 import io.penstock.storage.disk.TestingDisk;
 import java.io.IOException;
@@ -14,7 +20,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -131,12 +136,34 @@ class ArchiverClusterTest {
         assertThat(replicas()).isEmpty();
     }
 
+    @Test
+    void aMessageErasedDuringAMoveLeavesTheNewArchive() throws IOException {
+        create();
+        nodes.cluster.run(6 * SECOND);
+        StreamMachine source = nodes.stream("S").machine();
+        GroupContext target = nodes.nodes.get(nodes.cluster.leader(TestingNodes.OTHER)).groups.get(1).engine.context();
+        ByteWriter creation = new ByteWriter(64).text("A").block(JetStreamJson.write(source.config()));
+        target.propose(RecordType.STREAM_CREATE, 0, creation.varint(0).varint(0).varint(1).bool(true).toBytes(), Waiter.NOBODY);
+        nodes.cluster.run(SECOND);
+        StreamMachine copy = target.streams().all().iterator().next();
+        ByteWriter messages = new ByteWriter(64);
+        Stored.messages(nodes.stream("S")).forEach(message -> StreamCopy.addMessage(messages, message));
+        target.propose(RecordType.IMPORT, copy.id(), messages.toBytes(), Waiter.NOBODY);
+        nodes.cluster.runUntil(() -> copy.archive().lastSequence() == 25, 10 * SECOND);
+
+        nodes.api("STREAM.MSG.DELETE.S", "{\"seq\":3}");
+        target.propose(RecordType.IMPORT_END, copy.id(), StreamCopy.rest(source), Waiter.NOBODY);
+        nodes.cluster.run(5 * SECOND);
+        assertThat(ArchiveContents.inObjects(copy, nodes.objects)).hasSize(24).doesNotContain(3L);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aDamagedSegmentDoesNotStopUploads(boolean onAllReplicas) throws IOException {
+        nodes.objects.fail();
         create();
         nodes.runWithCheckpoints(1);
-        for (String name : onAllReplicas ? nodes.nodes.keySet() : Set.of(nodes.leader().name)) {
+        for (String name : onAllReplicas ? List.copyOf(nodes.nodes.keySet()) : List.of(nodes.leader().name)) {
             TestingDisk disk = nodes.disks.get(name);
             for (Path file : disk.files()) {
                 String content = new String(disk.bytes(file), StandardCharsets.ISO_8859_1);
@@ -144,7 +171,13 @@ class ArchiverClusterTest {
                     disk.overwrite(file, content.replace("<3>x", "<3>y").getBytes(StandardCharsets.ISO_8859_1));
                 }
             }
+            if (onAllReplicas) {
+                // A message is not lost while a replica has it in memory.
+                nodes.crash(name, false);
+                nodes.restart(name);
+            }
         }
+        nodes.objects.heal();
         assertAllArchived(onAllReplicas ? 24 : 25);
     }
 }

@@ -2,11 +2,9 @@ package io.penstock.jetstream.archive;
 
 import io.penstock.jetstream.state.archive.ArchiveRecord;
 import io.penstock.jetstream.state.archive.MappedObject;
-import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.jetstream.StoreCompression;
 import io.penstock.storage.ArchivedObject;
 import io.penstock.storage.FrozenMessages;
-import io.penstock.storage.StorageException;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 import java.io.IOException;
@@ -29,15 +27,11 @@ final class ObjectUpload {
     private boolean proposed;
     private volatile boolean cancelled;
 
-    /** Written by the job's thread, and read after it is done. */
-    private long lastRead;
-
     ObjectUpload(Epoch epoch, long first, long last) {
         this.epoch = epoch;
         this.store = epoch.stream.store();
         this.first = first;
         this.last = last;
-        this.lastRead = first - 1;
         this.number = epoch.openObject();
         this.name = epoch.nameOf(number);
     }
@@ -85,21 +79,7 @@ final class ObjectUpload {
         if (cancelled) {
             throw new IOException("the upload was cancelled");
         }
-        StoredMessage message = frozen.next();
-        lastRead = message == null ? last : message.sequence();
-        return message;
-    }
-
-    /** Loads the local message at which the upload failed. If it is damaged, the store reports that and a repair begins. */
-    void checkForDamage() {
-        try {
-            long sequence = store.nextSequence(SubjectFilter.ALL, lastRead + 1, last);
-            if (sequence > epoch.stream.archive().lastSequence()) {
-                store.load(sequence);
-            }
-        } catch (StorageException reported) {
-            // The upload is retried after the repair.
-        }
+        return frozen.next();
     }
 
     boolean awaitsRecord() {

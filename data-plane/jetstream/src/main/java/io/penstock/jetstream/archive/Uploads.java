@@ -140,7 +140,6 @@ final class Uploads {
         pause = Math.max(ArchiveContext.SECOND, pause - pause / 9);
         lastStart = epoch.context.steady() - pause;
         backoff.failed(cause);
-        range.upload().checkForDamage();
     }
 
     boolean failing() {

@@ -89,8 +89,9 @@ public final class StreamCopy {
         long first = in.varint();
         long last = in.varint();
         long lastTime = in.varint();
-        if (first > 1) {
-            store.purge(SubjectFilter.ALL, first, 0);
+        // The source does not say which messages it has erased since they were copied, so the archive assumes all.
+        if (first > 1 && store.purge(SubjectFilter.ALL, first, 0) > 0) {
+            stream.archive().erased(first - 1);
         }
         for (long left = in.varint(); left > 0; left--) {
             long from = in.varint();
@@ -99,6 +100,7 @@ public final class StreamCopy {
                     s > 0 && s < end;
                     s = store.nextSequence(SubjectFilter.ALL, s + 1)) {
                 store.remove(s, false);
+                stream.archive().erased(s);
             }
         }
         if (last > store.state().lastSequence()) {

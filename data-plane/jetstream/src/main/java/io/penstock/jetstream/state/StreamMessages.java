@@ -123,7 +123,7 @@ final class StreamMessages {
             // Added, so that the order of removals between two messages is of no account.
             rolling = (rolling + Hashing.hash(sequence)) & Long.MAX_VALUE;
         }
-        if (erase && archive.exists()) {
+        if (erase) {
             archive.erased(sequence);
         }
         expiry.removed(sequence);

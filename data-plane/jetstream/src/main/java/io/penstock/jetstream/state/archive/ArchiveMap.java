@@ -139,8 +139,11 @@ public final class ArchiveMap {
         store.archive(new Ranges(objects, lastSequence));
     }
 
-    /** Notes that a held message was erased. Only for a map that {@link #exists}. */
+    /** Notes that a held message was erased. */
     public void erased(long sequence) {
+        if (!exists()) {
+            return;
+        }
         erasures++;
         recentErasures = recentErasures.plus(erasures, sequence).minus(erasures - MAX_RECENT_ERASURES);
         Long last = objects.ceilingKey(sequence);
