@@ -2,19 +2,23 @@ package io.penstock.chaos;
 
 import io.penstock.chaos.check.GapAim;
 import io.penstock.chaos.check.Violations;
+import io.penstock.chaos.fault.FailingStore;
 import io.penstock.chaos.fault.Fault;
 import io.penstock.chaos.fault.Scene;
 import io.penstock.chaos.host.ChaosCluster;
 import io.penstock.chaos.host.Client;
 import io.penstock.chaos.host.Terms;
+import io.penstock.chaos.workload.ArchiveLoad;
 import io.penstock.chaos.workload.FullAccount;
 import io.penstock.chaos.workload.Neighbour;
 import io.penstock.chaos.workload.Workload;
+import io.penstock.testkit.s3.TestingS3;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -48,13 +52,14 @@ final class ChaosRun {
         this.faults = faults;
     }
 
-    RunReport run(Workload.Kind kind, Fault fault, long seed) throws Exception {
+    RunReport run(Workload.Kind kind, Fault fault, boolean archive, long seed) throws Exception {
         Random random = new Random(seed);
         Violations violations = new Violations();
         // A run with a part of its load missing shows less than it says. Runs of one process come one after the other.
         Thread.setDefaultUncaughtExceptionHandler(
                 (thread, failure) -> violations.add("rig", thread.getName() + " ended early: " + failure));
-        try (ChaosCluster cluster = new ChaosCluster(3, folder, executable, jetStream)) {
+        try (ChaosCluster cluster = new ChaosCluster(3, folder, executable, jetStream);
+                TestingS3 store = archive ? startStore(cluster) : null) {
             cluster.start();
             if (cluster.awaitHealthy(START) == null) {
                 throw new IllegalStateException(
@@ -64,13 +69,20 @@ final class ChaosRun {
             Neighbour neighbour = new Neighbour(cluster, workload, violations);
             FullAccount full = new FullAccount(cluster, violations);
             prepareTogether(List.of(workload::prepare, neighbour::prepare, full::prepare));
+            Optional<ArchiveLoad> archived =
+                    Optional.ofNullable(store).map(s3 -> new ArchiveLoad(cluster, s3, seed, violations));
+            archived.ifPresent(load -> prepare(load::prepare));
             try (Terms terms = new Terms(cluster)) {
                 neighbour.start();
                 full.start();
+                archived.ifPresent(ArchiveLoad::start);
                 workload.start();
                 workload.gap().restart();
                 sleep(quiet);
-                int strikes = strike(fault, cluster, random, workload, violations);
+                int strikes;
+                try (var _ = archive ? new FailingStore(store, random) : null) {
+                    strikes = strike(fault, cluster, random, workload, violations);
+                }
                 Duration recovery = recover(cluster, workload, violations);
                 sleep(quiet.minus(UNREAD));
                 workload.pauseReading();
@@ -82,10 +94,14 @@ final class ChaosRun {
                 workload.stopWriting();
                 neighbour.stop();
                 full.stop();
+                archived.ifPresent(ArchiveLoad::stop);
                 // The neighbours first: the workload's check makes other nodes lead.
                 check(neighbour::check, violations);
                 check(full::check, violations);
                 check(workload::check, violations);
+                if (archived.isPresent()) {
+                    check(archived.get()::check, violations);
+                }
                 terms.check(violations);
                 cluster.checkCrashes(violations);
                 return new RunReport(
@@ -102,6 +118,13 @@ final class ChaosRun {
                         violations.misses());
             }
         }
+    }
+
+    private TestingS3 startStore(ChaosCluster cluster) throws IOException {
+        TestingS3 store = new TestingS3(cluster.network().ownAddress(), folder.resolve("bucket"));
+        store.delay(Duration.ofMillis(30));
+        cluster.nodes().forEach(node -> node.install(executable, store.configuration() + "\n" + jetStream));
+        return store;
     }
 
     /** A fault that cannot prove itself fails this run, which is checked all the same; the next runs go on. */

@@ -47,6 +47,9 @@ final class ClusterCommand implements Callable<Integer> {
     @Option(names = "--fault", split = ",", description = "Only these: ${COMPLETION-CANDIDATES}.")
     private List<Fault> faults;
 
+    @Option(names = "--archive", description = "Archives the workload's streams in an S3 store that fails too.")
+    private boolean archive;
+
     @Option(names = "--report", description = "Writes the runs as JSON to this file.")
     private Path report;
 
@@ -87,7 +90,7 @@ final class ClusterCommand implements Callable<Integer> {
         Path folder = place.folder(cell.workload() + "-" + cell.fault() + "-" + Long.toHexString(runSeed));
         RunReport result = new ChaosRun(
                         place.server(), folder, place.jetStream(), Duration.ofSeconds(5), Duration.ofSeconds(seconds))
-                .run(cell.workload(), cell.fault(), runSeed);
+                .run(cell.workload(), cell.fault(), archive, runSeed);
         System.out.println(result.line());
         result.violations().forEach(violation -> System.out.println("    " + violation));
         result.misses().forEach(miss -> System.out.println("    " + miss));

@@ -24,7 +24,7 @@ public final class Network implements AutoCloseable {
         // Of a run that was killed.
         remove();
         Commands.run("ip", "link", "add", bridge(), "type", "bridge");
-        Commands.run("ip", "addr", "add", "10.123." + subnet + ".254/24", "dev", bridge());
+        Commands.run("ip", "addr", "add", ownAddress() + "/24", "dev", bridge());
         Commands.run("ip", "link", "set", bridge(), "up");
         for (int node = 1; node <= nodes; node++) {
             Commands.run("ip", "netns", "add", namespace(node));
@@ -52,6 +52,11 @@ public final class Network implements AutoCloseable {
     /** Address of a node, numbered from 1. */
     public String address(int node) {
         return "10.123." + subnet + "." + node;
+    }
+
+    /** Address at which the nodes reach this process. */
+    public String ownAddress() {
+        return address(254);
     }
 
     /** What to put before a command so that it runs on the node's network; the mounts stay ours. */
