@@ -11,8 +11,8 @@ run_bench() {
   install_go_tools
   [ -x "$SERVER_DIST/nats-server" ] || build_server
   need_java
-  if newer "$jar" data-plane/benchmarks/src data-plane/benchmarks/pom.xml; then
-    mvn_run -q -Dquick -DskipTests -pl data-plane/benchmarks package
+  if newer "$jar" data-plane/benchmarks/src data-plane/benchmarks/pom.xml data-plane/testkit/src; then
+    mvn_run -q -Dquick -DskipTests -pl data-plane/testkit,data-plane/benchmarks package
   fi
   if [ $# -eq 0 ] || [ "$1" = -h ] || [ "$1" = --help ]; then
     exec "$JAVA_HOME/bin/java" -jar "$jar" --help

@@ -170,7 +170,7 @@ final class CatchUpCommand implements Callable<Integer> {
         }
     }
 
-    private static boolean isCurrent(JsonNode cluster, String node) {
+    static boolean isCurrent(JsonNode cluster, String node) {
         return cluster.path("leader").asText().equals(node)
                 || cluster.path("replicas")
                         .valueStream()

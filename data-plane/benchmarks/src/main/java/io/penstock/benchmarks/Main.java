@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
             CoreCommand.class,
             JetStreamCommand.class,
             LargeStreamCommand.class,
+            ArchiveCommand.class,
             ClusterCommand.class,
             CatchUpCommand.class,
             EdgeCommand.class,
