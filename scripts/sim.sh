@@ -13,6 +13,7 @@ Tells how far it is, each seed that fails at once, and all of them in the end; p
   sourcing    the same faults against mirrors, sources, counters and schedules
   deadletters three nodes: dead letters, redrives and keyed delivery under the same faults
   cluster     four nodes with metadata: lost disks, members that come and go
+  archive     only the runs of the four above that archive their streams in a failing object store
   balancer    100 modelled nodes that join, fail, drain and fill: the plan heals, spreads and comes to rest
   metadata    the metadata's log and snapshots on three nodes
   elections   three or five voters: kills, pauses and cut links; no two leases at once, a leader soon after
@@ -26,10 +27,11 @@ sim_test() {
     sourcing) echo SourcingSimulationTest ;;
     deadletters) echo DeadLetterSimulationTest ;;
     cluster) echo ClusterSimulationTest ;;
+    archive) echo '*SimulationTest#*Archived*' ;;
     balancer) echo BalancerSimulationTest ;;
     metadata) echo MetaSimulationTest ;;
     elections) echo ElectionSimulationTest ;;
-    *) die "no simulation is called '$1': there are $SIMULATIONS." ;;
+    *) die "no simulation is called '$1': there are $SIMULATIONS and archive." ;;
   esac
 }
 

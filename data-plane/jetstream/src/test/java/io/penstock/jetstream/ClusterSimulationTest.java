@@ -21,10 +21,17 @@ import org.junit.jupiter.api.Test;
  */
 class ClusterSimulationTest {
     private static final int STEPS = 40;
+    private static final List<String> POLICIES =
+            List.of(TestingArchiveFaults.BY_AGE, TestingArchiveFaults.BY_AGE, TestingArchiveFaults.BY_SIZE, "");
 
     @Test
     void keepsItsPromises() {
         Seeds.play("cluster", 1_000, seed -> new Run(seed).play());
+    }
+
+    @Test
+    void keepsItsPromisesForArchivedStreams() {
+        Seeds.play("cluster-archived", 6, seed -> new Run(seed).playArchived());
     }
 
     private static final class Run {
@@ -36,6 +43,9 @@ class ClusterSimulationTest {
 
         /** Names that may or may not be there. */
         private final Set<String> unsure = new TreeSet<>();
+
+        /** Null unless the streams are archived. */
+        private TestingArchiveFaults archive;
 
         private int names;
         private int values;
@@ -52,10 +62,43 @@ class ClusterSimulationTest {
             cluster.nodes.onPersist((node, what) -> dangerous && away == null && random.nextInt(300) == 0);
         }
 
+        void playArchived() {
+            archive = new TestingArchiveFaults(cluster.nodes, cluster.objects);
+            play();
+            unsure.addAll(streams.keySet());
+            for (String name : unsure) {
+                cluster.api("STREAM.DELETE." + name, "");
+            }
+            archive.assertNoObjectIsLeft(cluster::runWithCheckpoints);
+        }
+
+        /** Adds the traffic and the checkpoints that archiving needs, and reads an old message. */
+        private void archiveStep() {
+            cluster.members.values().forEach(member -> archive.delay(member.name, member.loops));
+            archive.step();
+            publish();
+            cluster.runWithCheckpoints(1);
+            String name = any();
+            var message = name == null ? null : streams.get(name).floorEntry(random.nextLong(20));
+            if (message != null) {
+                JsonNode answer = cluster.api("STREAM.MSG.GET." + name, "{\"seq\":" + message.getKey() + "}");
+                TestingArchiveFaults.checkGet(answer, message.getValue());
+            }
+            bury();
+        }
+
+        /** An update may change the policy or remove it. */
+        private String policy() {
+            return archive == null ? "" : POLICIES.get(random.nextInt(POLICIES.size()));
+        }
+
         void play() {
             for (int i = 0; i < STEPS; i++) {
                 dangerous = true;
                 try {
+                    if (archive != null) {
+                        archiveStep();
+                    }
                     stall();
                     step();
                 } catch (AssertionError | RuntimeException e) {
@@ -106,7 +149,7 @@ class ClusterSimulationTest {
 
         private void create() {
             String name = "S" + names++;
-            JsonNode made = cluster.create(name, 3, "");
+            JsonNode made = cluster.create(name, 3, policy());
             if (made == null) {
                 unsure.add(name);
             } else if (made.get("error") == null) {
@@ -142,7 +185,7 @@ class ClusterSimulationTest {
             if (name == null) {
                 return;
             }
-            String value = "v" + values++;
+            String value = "v" + values++ + (archive == null ? "" : "x".repeat(150));
             JsonNode ack = cluster.publish(name + ".x", value, value);
             if (ack != null && ack.get("error") == null) {
                 String before = streams.get(name).put(ack.get("seq").asLong(), value);
@@ -162,7 +205,9 @@ class ClusterSimulationTest {
             String name = any();
             for (int left = name == null ? 0 : 1 + random.nextInt(3); left > 0; left--) {
                 int replicas = 3 + random.nextInt(2);
-                JsonNode answer = cluster.update(name, replicas, name + ".>", "\"description\":\"d" + values++ + "\"");
+                String policy = policy();
+                String settings = "\"description\":\"d" + values++ + "\"" + (policy.isEmpty() ? "" : "," + policy);
+                JsonNode answer = cluster.update(name, replicas, name + ".>", settings);
                 if (answer != null && answer.has("error")) {
                     assertThat(answer.at("/error/err_code").asInt())
                             .as(answer.toString())
@@ -258,6 +303,10 @@ class ClusterSimulationTest {
             dangerous = false;
             bury();
             back();
+            if (archive != null) {
+                archive.heal();
+                cluster.runWithCheckpoints(40);
+            }
             whole();
             try {
                 cluster.nodes.runUntil(this::settled, 300 * SECOND);
@@ -295,7 +344,7 @@ class ClusterSimulationTest {
                 var stream = member.host.stream(name);
                 if (stream != null) {
                     acked.keySet().forEach(sequence -> {
-                        var message = stream.machine().store().load(sequence);
+                        var message = Stored.load(stream.machine().store(), sequence);
                         if (message != null) {
                             held.put(sequence, new String(message.payload(), java.nio.charset.StandardCharsets.UTF_8));
                         }

@@ -41,6 +41,14 @@ class DeadLetterSimulationTest {
         Seeds.play("reconfigured", 48, seed -> new Run(seed, true).play());
     }
 
+    @Test
+    void losesNoneAndDoublesNoneInArchivedStreams() {
+        Seeds.play("deadletters-archived", 6, seed -> {
+            Run run = new Run(seed, seed % 4 == 0);
+            run.faults.withArchive(run::play);
+        });
+    }
+
     private static final class Run {
         private final TestingNodes nodes;
         private final TestingFaults faults;
@@ -81,15 +89,15 @@ class DeadLetterSimulationTest {
 
         void play() {
             workQueue = random.nextBoolean() && !ackAll;
-            nodes.create(
+            faults.create(
                     "S", "\"subjects\":[\"S.*\"],\"retention\":\"" + (workQueue ? "workqueue" : "interest") + "\"");
             String small = "\"duplicate_window\":100000000,\"discard\":\"new\",\"max_msgs\":";
-            nodes.create("DEAD", "\"subjects\":[\"dead\"]," + small + (3 + random.nextInt(20)));
-            nodes.create("RETRY", "\"subjects\":[\"retry\"]," + small + (3 + random.nextInt(20)));
+            faults.create("DEAD", "\"subjects\":[\"dead\"]," + small + (3 + random.nextInt(20)));
+            faults.create("RETRY", "\"subjects\":[\"retry\"]," + small + (3 + random.nextInt(20)));
             configure(true, keyed, false);
             nodes.move("DEAD", TestingNodes.OTHER);
             for (int step = 0; step < STEPS; step++) {
-                faults.dangerous(true);
+                faults.beginStep();
                 try {
                     step();
                 } catch (AssertionError | RuntimeException e) {

@@ -8,7 +8,6 @@ import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.TestingNodes.Inbox;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
-import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.StoredMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -33,6 +32,14 @@ class ReplicatedSimulationTest {
     @Test
     void keepsItsPromises() {
         Seeds.play("replicated", 1_000, seed -> new Run(seed).play());
+    }
+
+    @Test
+    void keepsItsPromisesForArchivedStreams() {
+        Seeds.play("replicated-archived", 16, seed -> {
+            Run run = new Run(seed);
+            run.faults.withArchive(run::play);
+        });
     }
 
     /** One stream with its consumers, and what clients know of it. */
@@ -84,14 +91,14 @@ class ReplicatedSimulationTest {
             for (int i = 0; i < 3; i++) {
                 String name = "S" + i;
                 models.put(name, new Model(name, RETENTIONS[i]));
-                nodes.create(
+                faults.create(
                         name,
                         "\"subjects\":[\"" + name + ".>\"],\"allow_atomic\":true,\"retention\":\"" + RETENTIONS[i]
                                 + "\"");
                 consumer(models.get(name), "c0", "");
             }
             for (int step = 0; step < STEPS; step++) {
-                faults.dangerous(true);
+                faults.beginStep();
                 try {
                     step(models.get("S" + random.nextInt(3)));
                 } catch (AssertionError | RuntimeException e) {
@@ -103,6 +110,9 @@ class ReplicatedSimulationTest {
         }
 
         private void step(Model model) {
+            if (faults.archives() && random.nextInt(4) == 0) {
+                get(models.get("S0"));
+            }
             switch (random.nextInt(36)) {
                 case 0, 1, 2, 3, 4, 5, 6 -> publish(model);
                 case 7, 8, 9, 10 -> pull(model);
@@ -167,6 +177,15 @@ class ReplicatedSimulationTest {
             assertThat(model.acked.put(sequence, value))
                     .as("two values at " + sequence)
                     .isNull();
+        }
+
+        private void get(Model model) {
+            var message = model.acked.ceilingEntry(random.nextLong(model.sent.size() + 1));
+            if (message != null && !model.removed.contains(message.getKey())) {
+                JsonNode answer = nodes.api("STREAM.MSG.GET." + model.name, "{\"seq\":" + message.getKey() + "}");
+                TestingArchiveFaults.checkGet(answer, message.getValue());
+                faults.bury();
+            }
         }
 
         /** Sends a batch once; whatever becomes of it becomes of all of it. */
@@ -335,9 +354,7 @@ class ReplicatedSimulationTest {
         private void check(Model model) {
             StreamMachine machine = machine(model.name);
             Map<Long, String> held = new HashMap<>();
-            for (StoredMessage m = machine.store().next(SubjectFilter.ALL, 1);
-                    m != null;
-                    m = machine.store().next(SubjectFilter.ALL, m.sequence() + 1)) {
+            for (StoredMessage m : Stored.messages(machine.store())) {
                 held.put(m.sequence(), new String(m.payload(), StandardCharsets.UTF_8));
             }
             Set<String> values = new HashSet<>(held.values());

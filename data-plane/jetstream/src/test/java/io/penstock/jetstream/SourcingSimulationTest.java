@@ -35,9 +35,20 @@ class SourcingSimulationTest {
             "SUM", "'sources':[{'name':'COUNT'}],'allow_msg_counter':true",
             "TIMED", "'subjects':['timed.>'],'allow_msg_schedules':true"));
 
+    /** Counters and schedules cannot be archived, and the test reads ALL while the object store fails. */
+    private static final List<String> ARCHIVED = List.of("LOG", "QUEUE", "MIRROR");
+
     @Test
     void copiesAndFiresExactlyOnce() {
         Seeds.play("sourcing", 60, seed -> new Run(seed).play());
+    }
+
+    @Test
+    void copiesArchivedStreamsExactlyOnce() {
+        Seeds.play("sourcing-archived", 4, seed -> {
+            Run run = new Run(seed);
+            run.faults.withArchive(run::play);
+        });
     }
 
     private static final class Run {
@@ -62,7 +73,13 @@ class SourcingSimulationTest {
         }
 
         void play() {
-            STREAMS.forEach((name, config) -> nodes.create(name, json(config)));
+            STREAMS.forEach((name, config) -> {
+                if (ARCHIVED.contains(name)) {
+                    faults.create(name, json(config));
+                } else {
+                    nodes.create(name, json(config));
+                }
+            });
             send("timed.every", "", "Nats-Schedule", "@every 2s", "Nats-Schedule-Target", "timed.out.every");
             send(
                     "timed.cron",
@@ -74,7 +91,7 @@ class SourcingSimulationTest {
                     "Nats-Schedule-Target",
                     "timed.out.cron");
             for (int step = 0; step < STEPS; step++) {
-                faults.dangerous(true);
+                faults.beginStep();
                 step();
                 faults.bury();
             }

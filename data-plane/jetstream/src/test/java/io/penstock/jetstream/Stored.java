@@ -3,6 +3,7 @@ package io.penstock.jetstream;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.storage.RemoteRead;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 import java.nio.charset.StandardCharsets;
@@ -14,14 +15,33 @@ final class Stored {
     private Stored() {}
 
     static List<StoredMessage> messages(StreamLeader stream) {
-        StreamStore store = stream.machine().store();
+        return messages(stream.machine().store());
+    }
+
+    static List<StoredMessage> messages(StreamStore store) {
         List<StoredMessage> all = new ArrayList<>();
-        for (StoredMessage m = store.next(SubjectFilter.ALL, 1);
-                m != null;
-                m = store.next(SubjectFilter.ALL, m.sequence() + 1)) {
-            all.add(m);
+        for (long sequence = store.nextSequence(SubjectFilter.ALL, 1);
+                sequence != 0;
+                sequence = store.nextSequence(SubjectFilter.ALL, sequence + 1)) {
+            all.add(load(store, sequence));
         }
         return all;
+    }
+
+    /** Fetches an archived message first. */
+    static StoredMessage load(StreamStore store, long sequence) {
+        if (!(store.prefetch(sequence) instanceof RemoteRead read)) {
+            return store.load(sequence);
+        }
+        read.run();
+        try {
+            if (read.failure() != null) {
+                throw read.failure();
+            }
+            return store.load(sequence);
+        } finally {
+            read.release();
+        }
     }
 
     static List<String> payloads(StreamLeader stream) {

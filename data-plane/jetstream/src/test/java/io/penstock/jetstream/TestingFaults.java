@@ -4,6 +4,7 @@ import static io.penstock.jetstream.TestingNodes.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.TestingNodes.Node;
+import io.penstock.storage.archive.TestingObjects;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -17,6 +18,10 @@ final class TestingFaults {
 
     private final TestingNodes nodes;
     private final Random random;
+
+    /** Null unless the run archives its streams. */
+    private TestingArchiveFaults archive;
+
     private boolean dangerous;
     private String cutOff;
 
@@ -24,6 +29,41 @@ final class TestingFaults {
         this.nodes = nodes;
         this.random = nodes.cluster.random();
         nodes.cluster.onPersist((node, what) -> dangerous && allUp() && cutOff == null && random.nextInt(60) == 0);
+    }
+
+    /** Plays a run with archived streams and a failing object store, then deletes the streams. */
+    void withArchive(Runnable run) {
+        archive = new TestingArchiveFaults(nodes.cluster, nodes.objects);
+        run.run();
+        assertThat(nodes.objects.requests(TestingObjects.Operation.PUT)).isPositive();
+        for (String stream : List.copyOf(nodes.assignments.streams.keySet())) {
+            beginStep();
+            nodes.delete(stream);
+        }
+        end(List.of());
+        archive.assertNoObjectIsLeft(nodes::runWithCheckpoints);
+    }
+
+    boolean archives() {
+        return archive != null;
+    }
+
+    /** Creates a stream, which is archived in a run {@link #withArchive}. */
+    void create(String name, String settings) {
+        nodes.create(name, archives() ? settings + "," + TestingArchiveFaults.BY_AGE : settings);
+    }
+
+    void beginStep() {
+        dangerous = true;
+        if (archives()) {
+            nodes.nodes.values().forEach(node -> archive.delay(node.name, node.loops));
+            // Replicas drop archived segments at checkpoints.
+            if (random.nextInt(3) == 0) {
+                checkpoint();
+            }
+            archive.step();
+            bury();
+        }
     }
 
     /** Sets whether a node may die whenever something gets to its disk. */
@@ -36,6 +76,11 @@ final class TestingFaults {
         dangerous = false;
         bury();
         restart();
+        if (archives()) {
+            archive.heal();
+            // Long enough for a sweep, which must spare what the checks read afterwards.
+            nodes.runWithCheckpoints(streams.isEmpty() ? 0 : 40);
+        }
         nodes.lateness.clear();
         nodes.cluster.runUntil(() -> streams.stream().noneMatch(nodes::moving), 300 * SECOND);
         nodes.cluster.runUntil(nodes::informed, 60 * SECOND);

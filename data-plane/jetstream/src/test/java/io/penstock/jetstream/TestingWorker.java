@@ -77,7 +77,7 @@ record TestingWorker(TestingNode node, String stream, String consumer) {
         for (long s = store.nextSequence(SubjectFilter.ALL, 1);
                 s > 0;
                 s = store.nextSequence(SubjectFilter.ALL, s + 1)) {
-            StoredMessage m = store.load(s);
+            StoredMessage m = Stored.load(store, s);
             all.add(Message.of(new TestingMessage(m.subject(), null, m.headers(), m.payload())));
         }
         return all;
