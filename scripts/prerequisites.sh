@@ -13,6 +13,7 @@ go|Go 1.26|go-nocgo=1.26|golang-go|2:1.26~|
 python|Python 3 with venv|python=3.12|python3-venv||python3
 terraform|Terraform 1.14|terraform=1.15|||
 pg_dump|pg_dump 18|postgresql=18|||
+weed|SeaweedFS|seaweedfs=4.18|||
 chromium|Chromium||chromium-headless-shell||chromium
 shellcheck|shellcheck|shellcheck|shellcheck||ShellCheck
 git|git|git|git||git
@@ -251,7 +252,8 @@ suite_tools() {
   case $1 in
     lint | console | provider | quick | services) ;;
     acceptance | terraform) echo terraform ;;
-    wire | faults | chaos) fault_tools ;;
+    wire) echo weed && fault_tools ;;
+    faults | chaos) fault_tools ;;
     upgrade) echo git && fault_tools ;;
     recovery) echo chromium python pg_dump ;;
     *) echo chromium python git ;;

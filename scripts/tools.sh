@@ -79,7 +79,7 @@ install_staticcheck() {
 }
 
 install_tools() {
-  prepare_suites lint provider faults e2e
+  prepare_suites lint provider wire faults e2e
   install_stripe_mock
   say "Tools are in $TOOL_BIN; add it to PATH to use them."
 }

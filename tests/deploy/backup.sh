@@ -3,7 +3,7 @@
 
 prove_backup() {
   conda_tool postgresql=18
-  conda_tool seaweedfs
+  require weed
   build_all
   mvn_run -Dquick -pl control-plane -Dtest=RealSnapshotsTest -Dtest.excluded.tags= test
   playwright_proof backup
