@@ -108,6 +108,10 @@ StreamCreate:
     duplicate_window: {type: string, description: 'Default 2m, at most max_age. A duration such as "90s", "15m", "72h", "1h30m".',
       format: duration-go, examples: [72h], x-server-default: true}
     compression: {type: string, enum: [none, s2], x-default: none}
+    archive_after: {type: string, description: 'Messages older than this move to object storage, where clients can still read them.
+        At least 1s. A duration such as "90s", "15m", "72h", "1h30m".', format: duration-go, examples: [168h]}
+    local_bytes: {type: integer, format: int64, description: 'How much of the newest messages stays on disk; older ones move to object
+        storage. At least 1 KiB.', x-unit: bytes, minimum: 1024}
     no_ack: {type: boolean}
     sealed: {type: boolean, description: Cannot be undone., x-change: one-way}
     deny_delete: {type: boolean, description: Cannot be undone., x-change: one-way}
@@ -151,7 +155,11 @@ StreamState:
   required: [messages, bytes, first_seq, last_seq, first_time, last_time, num_subjects, num_deleted, consumer_count]
   properties:
     messages: {type: string, format: uint64, pattern: '^[0-9]{1,20}$'}
-    bytes: {type: integer, format: int64, description: Bytes.}
+    bytes: {type: integer, format: int64, description: 'Bytes, archived messages included.'}
+    local_bytes: {type: integer, format: int64, description: 'Bytes on the disk of each replica, with the index of archived messages.
+        Only for a stream with an archive.'}
+    archived_bytes: {type: integer, format: int64, description: Bytes of the messages in object storage. Only for a stream with an
+        archive.}
     first_seq: {type: string, format: uint64, pattern: '^[0-9]{1,20}$'}
     last_seq: {type: string, format: uint64, pattern: '^[0-9]{1,20}$'}
     first_time: {type: [string, 'null'], format: date-time}

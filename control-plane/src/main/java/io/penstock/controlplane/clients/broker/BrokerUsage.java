@@ -39,6 +39,9 @@ public class BrokerUsage {
             @Doc("Bytes.") long storageBytes,
             @Doc("Bytes.") long memoryBytes,
 
+            @Doc(value = "Bytes in object storage, counted once. `storage_bytes` leaves them out.", optional = true)
+            long archiveBytes,
+
             @Nullable @Doc("Null where the broker does not tell.")
             Long connections) {}
 
@@ -62,6 +65,7 @@ public class BrokerUsage {
                     info.path("consumers").asLong(),
                     info.path("storage").asLong(),
                     info.path("memory").asLong(),
+                    info.path("archived_bytes").asLong(),
                     broker.connections(accountId).orElse(null)));
         } catch (RuntimeException unreachable) {
             LOG.debugf("usage of %s is unknown: %s", accountId, unreachable.toString());

@@ -38,7 +38,7 @@ public enum MetadataFlag {
         return out;
     }
 
-    private static void remove(ObjectNode config, String key) {
+    static void remove(ObjectNode config, String key) {
         if (config.get("metadata") instanceof ObjectNode metadata
                 && metadata.remove(key) != null
                 && metadata.isEmpty()) {

@@ -37,11 +37,11 @@ public final class Views {
     }
 
     public static ObjectNode stream(String accountId, JsonNode info, boolean deletionProtection) {
-        JsonNode config = MetadataFlag.hidden(info.path("config"));
+        ObjectNode config = streamConfig(info.path("config"));
         ObjectNode out = NODES.objectNode();
         out.put("account_id", accountId);
         out.set("name", config.path("name"));
-        out.setAll(Configs.STREAM.toApi(config));
+        out.setAll(config);
         absent(out, "subjects", NODES.arrayNode());
         absent(out, "duplicate_window", TextNode.valueOf("0s"));
         absent(out, "max_age", TextNode.valueOf("0s"));
@@ -58,6 +58,10 @@ public final class Views {
         out.put("deletion_protection", deletionProtection);
         out.put("etag", etag(info, deletionProtection));
         return out;
+    }
+
+    public static ObjectNode streamConfig(JsonNode config) {
+        return Configs.STREAM.toApi(ArchiveSetting.asFields(MetadataFlag.hidden(config)));
     }
 
     public static ObjectNode consumer(String accountId, JsonNode info) {
@@ -132,6 +136,10 @@ public final class Views {
         ObjectNode out = NODES.objectNode();
         out.put("messages", state.path("messages").asText("0"));
         out.put("bytes", state.path("bytes").asLong());
+        if (state.has("local_bytes") || state.has("archived_bytes")) {
+            out.put("local_bytes", state.path("local_bytes").asLong());
+            out.put("archived_bytes", state.path("archived_bytes").asLong());
+        }
         out.put("first_seq", state.path("first_seq").asText("0"));
         out.put("last_seq", state.path("last_seq").asText("0"));
         out.set("first_time", time(state.path("first_ts")));

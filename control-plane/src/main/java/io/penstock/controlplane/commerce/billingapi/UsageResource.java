@@ -25,7 +25,13 @@ import org.jboss.resteasy.reactive.RestResponse;
 @RunOnVirtualThread
 public class UsageResource {
     private static final List<String> METERS = List.of(
-            "egress_bytes", "ingress_bytes", "messages_out", "messages_in", "storage_byte_seconds", "connections_max");
+            "egress_bytes",
+            "ingress_bytes",
+            "messages_out",
+            "messages_in",
+            "storage_byte_seconds",
+            "archive_byte_seconds",
+            "connections_max");
 
     private final TenantBilling billing;
 
@@ -92,9 +98,13 @@ public class UsageResource {
     @Param(
             name = "storage_bytes",
             doc = @Doc(value = "Replicas included.", type = "integer", minimum = 0, required = true))
+    @Param(
+            name = "archive_bytes",
+            doc = @Doc(value = "Archived bytes, which the answer prices in `archive`.", type = "integer", minimum = 0))
     @Returns(schema = "UsageEstimate")
     public RestResponse<JsonNode> estimate(@PathParam("org") String org, @Context UriInfo uri) {
-        Query query = new Query(uri).bytes("storage_bytes").required("storage_bytes");
+        Query query =
+                new Query(uri).bytes("storage_bytes").bytes("archive_bytes").required("storage_bytes");
         return billing.readAsMember(org, query.values(), "usage", "estimate");
     }
 }

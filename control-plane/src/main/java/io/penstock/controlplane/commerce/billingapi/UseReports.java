@@ -12,6 +12,7 @@ import io.penstock.controlplane.provisioning.accountapi.PlanFitting;
 import io.penstock.controlplane.tenants.account.AccountUse;
 import io.penstock.controlplane.tenants.plan.Allowance;
 import io.penstock.controlplane.tenants.plan.Amounts;
+import io.penstock.controlplane.tenants.plan.Entitlement;
 import io.penstock.controlplane.tenants.plan.Limit;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -20,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -40,6 +42,7 @@ public class UseReports implements DueHandler {
             Limit.CONNECTIONS,
             Limit.STORAGE_BYTES,
             Limit.MEMORY_BYTES,
+            Limit.ARCHIVE_BYTES,
             Limit.STREAMS,
             Limit.CONSUMERS,
             Limit.IMPORTS,
@@ -154,6 +157,8 @@ public class UseReports implements DueHandler {
     }
 
     private static Amounts amounts(JsonNode named) {
-        return Amounts.of(limit -> Amounts.fromWire(named.required(limit.code()).asLong()));
+        Map<String, Long> limits = new HashMap<>();
+        named.forEachEntry((name, value) -> limits.put(name, value.asLong()));
+        return Amounts.fromWire(Entitlement.complete(limits));
     }
 }

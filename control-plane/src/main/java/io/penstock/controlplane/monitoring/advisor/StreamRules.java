@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.StreamSample;
+import io.penstock.controlplane.clients.broker.ArchiveSetting;
 import io.penstock.controlplane.delivery.deadletter.DeadLetterPlaces;
 import io.penstock.controlplane.monitoring.advisor.Finding.Evidence;
 import io.penstock.controlplane.monitoring.advisor.Finding.Severity;
@@ -90,7 +91,9 @@ final class StreamRules {
                 FindingKind.NO_BYTE_LIMIT,
                 Severity.INFO,
                 "The stream has no byte limit",
-                "It can grow until the account's storage is full, and then the account's other streams refuse messages too.",
+                archives()
+                        ? "It can grow until the account's archive is full, and then the account's other streams stop archiving too."
+                        : "It can grow until the account's storage is full, and then the account's other streams refuse messages too.",
                 List.of(
                         Evidence.bytes("Stored", state.path("bytes").asLong()),
                         Evidence.count("Messages", state.path("messages").asLong())),
@@ -111,7 +114,10 @@ final class StreamRules {
                 id,
                 Fix.Action.UPDATE_STREAM,
                 label + Figures.bytes(bytes),
-                "The limit is reserved from the account's storage. Nothing is removed now; when the stream is full, "
+                (archives()
+                                ? "The limit counts archived messages too."
+                                : "The limit is reserved from the account's storage.")
+                        + " Nothing is removed now; when the stream is full, "
                         + (drops ? "its oldest messages are dropped, read or not." : "new messages are refused."),
                 changes,
                 body);
@@ -189,6 +195,7 @@ final class StreamRules {
                         .formatted(Figures.span(thresholds.window()), Figures.count(refused, "message")),
                 withFill(Evidence.count("Refused in " + Figures.span(thresholds.window()), refused)),
                 (bounded ? "" : "Check the account's storage, max_msg_size and the limit for each subject. ")
+                        + (archives() ? "A stream also refuses messages while its archive is full or behind. " : "")
                         + "Publish with JetStream, so that a publisher hears of a refusal and can retry.",
                 bounded ? List.of(moreRoom()) : List.of()));
     }
@@ -212,7 +219,8 @@ final class StreamRules {
                 "raise_limit",
                 Fix.Action.UPDATE_STREAM,
                 "Raise " + field + " to " + words.apply(next),
-                "The stream gets more room, from the account's storage. Nothing is removed, and lost messages do not come back.",
+                "The stream gets more room, from the account's " + (archives() ? "archive" : "storage")
+                        + ". Nothing is removed, and lost messages do not come back.",
                 List.of(new Fix.Change(field, words.apply(limit(field)), words.apply(next))),
                 Fix.newBody().put(field, next));
     }
@@ -231,6 +239,10 @@ final class StreamRules {
                             : Evidence.count("max_msgs", limit("max_msgs")));
         }
         return evidence;
+    }
+
+    private boolean archives() {
+        return ArchiveSetting.anyIn(config);
     }
 
     private boolean refusesWhenFull() {

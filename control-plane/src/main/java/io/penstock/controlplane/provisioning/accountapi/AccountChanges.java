@@ -122,7 +122,7 @@ public class AccountChanges {
         row.deletionProtection = form.deletionProtection() == null ? protectedByProject : form.deletionProtection();
         regionChanges.applyToNew(row, form);
         if (form.limits() != null) {
-            row.limits = factory.write(form.limits().onto(fitted.account(), fitted));
+            row.storeLimits(form.limits().onto(fitted.account(), fitted), json);
             ChosenLimits.created(row, json.valueToTree(form.limits()));
         }
         row.rateLimits = RateLimitsPatch.apply(form.rateLimits(), RateLimits.NONE);
@@ -226,7 +226,7 @@ public class AccountChanges {
                 AccountUse.requireReserved(before.limits(), next, use, room);
                 shares.change(scope, room, row, next);
                 made.put("limits", Map.of("from", before.limits(), "to", next));
-                row.limits = factory.write(next);
+                row.storeLimits(next, json);
                 broker = true;
             }
         }

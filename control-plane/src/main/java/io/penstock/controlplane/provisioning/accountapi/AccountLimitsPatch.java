@@ -27,6 +27,9 @@ public record AccountLimitsPatch(
         @Nullable Long imports,
         @Nullable Long exports,
 
+        @Nullable @Doc("Bytes in object storage; 0 allows none.")
+        Long archiveBytes,
+
         @Nullable @Doc("Whether exports may have wildcards.")
         Boolean wildcardExports,
 
@@ -118,6 +121,7 @@ public record AccountLimitsPatch(
                 or(payloadBytes, old.payloadBytes()),
                 or(imports, old.imports()),
                 or(exports, old.exports()),
+                or(archiveBytes, old.archiveBytes()),
                 wildcardExports == null ? old.wildcardExports() : wildcardExports,
                 bearerTokensAllowed == null ? old.bearerTokensAllowed() : bearerTokensAllowed,
                 flat,
@@ -132,6 +136,7 @@ public record AccountLimitsPatch(
         atLeastUnlimited("limits.payload_bytes", payloadBytes, wrong);
         atLeastUnlimited("limits.imports", imports, wrong);
         atLeastUnlimited("limits.exports", exports, wrong);
+        atLeastUnlimited("limits.archive_bytes", archiveBytes, wrong);
         if (jetstream != null) {
             jetstream.check("limits.jetstream.", wrong);
         }

@@ -252,7 +252,7 @@ public class PlanFitting implements DueHandler {
             shares.holdShare(scope, row);
         }
         ChosenLimits.store(row, ChosenLimits.of(row, before));
-        row.limits = json.valueToTree(after).toString();
+        row.storeLimits(after, json);
         row.updatedAt = clock.instant();
         changes.touch(scope, row);
         audit.success(

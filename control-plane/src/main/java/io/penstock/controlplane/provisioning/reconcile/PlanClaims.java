@@ -12,6 +12,7 @@ import java.util.List;
 final class PlanClaims {
     private static final String TAG = "penstock-restriction:";
     private static final String POOLED_TAG = "penstock.pooled_limits";
+    private static final String ARCHIVE_TAG = "penstock.archive_bytes:";
 
     /** The smallest limits under which the broker still lists an account's streams. */
     private static final AccountLimits.JetStream VISIBLE = new AccountLimits.JetStream(0, 1, 1, 1, 1, -1, -1, false);
@@ -27,6 +28,10 @@ final class PlanClaims {
         List<String> tags = new ArrayList<>(others);
         if (account.pooled) {
             tags.add(POOLED_TAG);
+        }
+        // Without the tag, an account of an earlier release keeps the content of its generation.
+        if (account.archiveLimit() != account.impliedArchiveLimit()) {
+            tags.add(ARCHIVE_TAG + account.archiveLimit());
         }
         if (restriction != null) {
             tags.add(TAG + restriction);
@@ -48,6 +53,7 @@ final class PlanClaims {
                 limits.payloadBytes(),
                 limits.imports(),
                 limits.exports(),
+                limits.archiveBytes(),
                 limits.wildcardExports(),
                 limits.bearerTokensAllowed(),
                 keptOn ? VISIBLE : limits.jetstream(),

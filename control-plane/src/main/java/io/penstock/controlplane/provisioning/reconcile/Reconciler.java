@@ -184,7 +184,7 @@ public class Reconciler {
         return new AccountService.AccountSpec(
                 account.desiredGeneration,
                 account.name,
-                json.valueToTree(PlanClaims.limits(account, views.limits(account))),
+                PlanClaims.limits(account, views.limits(account)).withoutArchive(json),
                 account.effectiveRateLimits(),
                 permissions == null ? null : scopes.permissions(permissions),
                 sharing.exports(account.id),

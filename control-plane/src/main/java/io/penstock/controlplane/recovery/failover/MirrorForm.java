@@ -3,6 +3,7 @@ package io.penstock.controlplane.recovery.failover;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.ArchiveSetting;
 import io.penstock.controlplane.clients.broker.StreamPlace;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import io.penstock.support.problem.ErrorCode;
@@ -50,9 +51,20 @@ final class MirrorForm {
         ObjectNode mirror = JsonNodeFactory.instance.objectNode();
         mirror.put("name", name == null ? originName + "_" + region.toUpperCase(Locale.ROOT) : name);
         COPIED.stream().filter(config::hasNonNull).forEach(field -> mirror.set(field, config.get(field)));
+        config.path("metadata").forEachEntry((key, value) -> {
+            if (isCopied(key)) {
+                mirror.withObjectProperty("metadata").set(key, value);
+            }
+        });
         mirror.putObject("mirror").put("name", originName);
         mirror.putObject("placement").put("cluster", region);
         return mirror;
+    }
+
+    /** The other keys of the broker and the service describe the origin alone, such as its promotions. */
+    private static boolean isCopied(String metadataKey) {
+        return ArchiveSetting.isKey(metadataKey)
+                || !(metadataKey.startsWith("_nats.") || metadataKey.startsWith("penstock."));
     }
 
     private static void requireMirrorable(JsonNode config) {

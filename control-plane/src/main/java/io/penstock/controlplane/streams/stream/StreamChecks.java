@@ -3,6 +3,7 @@ package io.penstock.controlplane.streams.stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.StreamSize;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -58,10 +59,7 @@ class StreamChecks {
 
     private static boolean givesBack(JsonNode deleted, JsonNode wanted, int code, ProblemException refused) {
         if (NO_SPACE.contains(code)) {
-            long freed = Math.max(
-                    deleted.at("/config/max_bytes").asLong(),
-                    deleted.at("/state/bytes").asLong());
-            return freed >= wanted.path("max_bytes").asLong();
+            return StreamSize.of(deleted).taken() >= StreamSize.reserved(wanted);
         }
         // A sealed stream keeps its subjects while it is deleted.
         return code == TOO_MANY_STREAMS || (code == OVERLAP && !refused.params().containsKey("streams"));

@@ -3,6 +3,7 @@ package io.penstock.controlplane.streams.stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.ArchiveSetting;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.platform.web.Names;
@@ -53,7 +54,7 @@ public final class StreamForms {
         defaults.put("max_age", 0);
         defaults.put("discard", "old");
         return replicas.apply(
-                ConfigCodec.merge(defaults, ConfigCodec.merge(NODES.objectNode(), config)),
+                ConfigCodec.merge(defaults, ArchiveSetting.merge(NODES.objectNode(), config)),
                 config.path("num_replicas"));
     }
 

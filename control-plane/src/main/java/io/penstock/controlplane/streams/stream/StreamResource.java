@@ -3,6 +3,7 @@ package io.penstock.controlplane.streams.stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.ArchiveSetting;
 import io.penstock.controlplane.clients.broker.Configs;
 import io.penstock.controlplane.clients.broker.Statuses;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
@@ -130,6 +131,7 @@ public class StreamResource {
             @Doc(schema = "StreamCreate") Body<ObjectNode> body) {
         ObjectNode given = body.object();
         Boolean protection = StreamForms.takeProtection(given);
+        ArchiveSetting.refuseIn(given);
         ObjectNode config = Configs.STREAM.toBroker(given);
         StreamForms.requireName(config);
         StreamAccess.Ground ground = access.ground(account, config.path("name").asText(), Permission.STREAMS_WRITE);
@@ -192,9 +194,11 @@ public class StreamResource {
             @Doc(schema = "StreamPatch") Body<ObjectNode> body) {
         ObjectNode given = body.object();
         Boolean protection = StreamForms.takeProtection(given);
+        ArchiveSetting.refuseIn(given);
         ObjectNode patch = Configs.STREAM.toBroker(given);
         StreamAccess.Found current = access.find(account, stream, region, Permission.STREAMS_WRITE);
         Etags.require(ifMatch, current.etag());
+        ArchiveSetting.keepIn(patch, current.info().path("config"));
         ObjectNode config = streams.edited(current, patch, protection, Permission.STREAMS_WRITE);
         if (dryRun) {
             StreamAccess.Found after = streams.tryUpdate(current, config);

@@ -3,8 +3,8 @@ package io.penstock.controlplane.streams.stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.ArchiveSetting;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
-import io.penstock.controlplane.clients.broker.Configs;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.clients.broker.StreamPlace;
@@ -216,7 +216,7 @@ public class Streams {
     }
 
     static ObjectNode shown(JsonNode config) {
-        return Configs.STREAM.toApi(MetadataFlag.hidden(config));
+        return Views.streamConfig(config);
     }
 
     /** Until when a deletion now could be taken back; null when it would be final. */
@@ -341,7 +341,7 @@ public class Streams {
                         ErrorCode.IMMUTABLE_FIELD, field, "immutable", "it cannot be changed after creation");
             }
         }
-        ObjectNode merged = ConfigCodec.merge(config, patch);
+        ObjectNode merged = ArchiveSetting.merge(config, patch);
         if (isPromotion(config, merged) && !patch.has("mirror_direct")) {
             merged.remove("mirror_direct");
         }

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.tenants.account;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.platform.tenancy.TenantEntity;
 import jakarta.persistence.Column;
@@ -26,8 +27,11 @@ public class AccountEntity extends TenantEntity {
     public String publicKey;
     public String state;
 
-    /** JSON of {@link AccountLimits}. */
+    /** JSON of {@link AccountLimits#withoutArchive}. */
     public String limits;
+
+    /** Null in an account that an earlier release made: see {@link #archiveLimit}. */
+    public Long archiveBytes;
 
     /** See {@link ChosenLimits}. */
     public String chosenLimits = "";
@@ -84,6 +88,20 @@ public class AccountEntity extends TenantEntity {
     public Instant createdAt;
 
     public Instant updatedAt;
+
+    public long archiveLimit() {
+        return archiveBytes == null ? impliedArchiveLimit() : archiveBytes;
+    }
+
+    /** What the broker allows when the claims name no archive limit. */
+    public long impliedArchiveLimit() {
+        return pooled ? 0 : -1;
+    }
+
+    public void storeLimits(AccountLimits next, ObjectMapper json) {
+        limits = next.withoutArchive(json).toString();
+        archiveBytes = next.archiveBytes();
+    }
 
     /** The rates in the claims: the lower of its own and the plan's. */
     public RateLimits effectiveRateLimits() {

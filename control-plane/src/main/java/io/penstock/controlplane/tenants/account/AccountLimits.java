@@ -1,7 +1,10 @@
 package io.penstock.controlplane.tenants.account;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.tenants.plan.Limit;
 import jakarta.annotation.Nullable;
 import java.util.Map;
 
@@ -19,6 +22,10 @@ public record AccountLimits(
         @Doc("Bytes.") long payloadBytes,
         long imports,
         long exports,
+
+        @Doc(value = "Bytes in object storage, counted once whatever the replicas; 0 allows none.", optional = true)
+        long archiveBytes,
+
         @Doc("Whether exports may have wildcards.") Boolean wildcardExports,
         @Doc("Whether JWTs may be used without a key.") Boolean bearerTokensAllowed,
         @Nullable JetStream jetstream,
@@ -48,8 +55,13 @@ public record AccountLimits(
         }
     }
 
-    /** What a new account gets. */
+    /** The JSON that the account's row and account-service take. Both get the archive limit separately. */
+    public ObjectNode withoutArchive(ObjectMapper json) {
+        return json.<ObjectNode>valueToTree(this).without(Limit.ARCHIVE_BYTES.code());
+    }
+
+    /** What a new account gets. Its archive depends on the plan: see {@link DefaultLimits}. */
     public static AccountLimits initial() {
-        return new AccountLimits(100, 4, 10_000, 1_048_576, 20, 20, true, false, JetStream.initial(), null);
+        return new AccountLimits(100, 4, 10_000, 1_048_576, 20, 20, 0, true, false, JetStream.initial(), null);
     }
 }

@@ -174,11 +174,14 @@ public class AccountPool implements PooledAccounts {
             if (!same || row.pooled != entitlement.boundsJetStream() || !rates.equals(row.planRateLimits)) {
                 long generation = queue.touch(scope.orgId(), row.id);
                 accounts.update(
-                        "restriction = ?1, restrictionGeneration = ?2, pooled = ?3, planRateLimits = ?4 where id = ?5",
+                        "restriction = ?1, restrictionGeneration = ?2, pooled = ?3, planRateLimits = ?4,"
+                                + " archiveBytes = ?5 where id = ?6",
                         restriction,
                         same ? row.restrictionGeneration : generation,
                         entitlement.boundsJetStream(),
                         rates,
+                        // An implied archive limit would change with `pooled`.
+                        row.archiveLimit(),
                         row.id);
             }
         }

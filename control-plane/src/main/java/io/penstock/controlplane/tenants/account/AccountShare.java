@@ -21,6 +21,7 @@ public final class AccountShare {
                 Limit.LEAF_NODES, Amounts.fromWire(limits.leafNodes()),
                 Limit.SUBSCRIPTIONS, Amounts.fromWire(limits.subscriptions()),
                 Limit.PAYLOAD_BYTES, Amounts.fromWire(limits.payloadBytes()),
+                Limit.ARCHIVE_BYTES, Amounts.fromWire(limits.archiveBytes()),
                 Limit.IMPORTS, Amounts.fromWire(limits.imports()),
                 Limit.EXPORTS, Amounts.fromWire(limits.exports())));
         return byTier(limits).values().stream().reduce(own, Amounts::plus);
@@ -36,19 +37,24 @@ public final class AccountShare {
     public static Amounts inUse(AccountUse.Use use) {
         return use.tiers().entrySet().stream()
                 .map(tier -> inUse(tier.getKey(), tier.getValue()))
-                .reduce(Amounts.NONE, Amounts::plus);
+                .reduce(archive(use.archivedBytes()), Amounts::plus);
     }
 
     /** What the streams take beyond the limits. One tier's room does not make up for another's excess. */
     public static Amounts excess(AccountLimits limits, AccountUse.Use use) {
         Map<String, Amounts> allowed = byTier(limits);
+        Amounts archive = archive(Amounts.fromWire(limits.archiveBytes()));
         if (allowed.containsKey(FLAT)) {
-            return inUse(use).above(allowed.get(FLAT));
+            return inUse(use).above(allowed.get(FLAT).plus(archive));
         }
         return use.tiers().entrySet().stream()
                 .map(tier ->
                         inUse(tier.getKey(), tier.getValue()).above(allowed.getOrDefault(tier.getKey(), Amounts.NONE)))
-                .reduce(Amounts.NONE, Amounts::plus);
+                .reduce(archive(use.archivedBytes()).above(archive), Amounts::plus);
+    }
+
+    private static Amounts archive(long bytes) {
+        return new Amounts(Map.of(Limit.ARCHIVE_BYTES, bytes));
     }
 
     /** What the tiers of {@code next} allow beyond the same tiers of {@code old}; nothing if {@code next} is flat. */

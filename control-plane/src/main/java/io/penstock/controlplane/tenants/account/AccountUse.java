@@ -3,6 +3,7 @@ package io.penstock.controlplane.tenants.account;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.Broker;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.StreamSize;
 import io.penstock.controlplane.tenants.plan.Amounts;
 import io.penstock.controlplane.tenants.plan.Limit;
 import io.penstock.controlplane.tenants.plan.Room;
@@ -43,8 +44,8 @@ public class AccountUse {
     }
 
     /** Use by number of replicas (R1, R3 …) and open connections; `messages` of all streams. */
-    public record Use(Map<String, Part> tiers, Optional<Long> connections, long messages) {
-        public static final Use NONE = new Use(Map.of(), Optional.empty(), 0);
+    public record Use(Map<String, Part> tiers, Optional<Long> connections, long messages, long archivedBytes) {
+        public static final Use NONE = new Use(Map.of(), Optional.empty(), 0, 0);
 
         Part all() {
             return tiers.values().stream().reduce(Part.NONE, Part::plus);
@@ -57,7 +58,7 @@ public class AccountUse {
             out.put("streams", all.streams());
             out.put("consumers", all.consumers());
             out.put("messages", Long.toString(messages));
-            out.put("bytes", all.memoryBytes() + all.storageBytes());
+            out.put("bytes", all.memoryBytes() + all.storageBytes() + archivedBytes);
             connections.ifPresent(count -> out.put("connections", count));
             return out;
         }
@@ -80,6 +81,9 @@ public class AccountUse {
     }
 
     static boolean lowersJetStream(AccountLimits old, AccountLimits next) {
+        if (isLower(old.archiveBytes(), next.archiveBytes())) {
+            return true;
+        }
         if (next.jetstream() != null) {
             return lowers(old.jetstream(), next.jetstream());
         }
@@ -101,21 +105,23 @@ public class AccountUse {
         return next != -1 && (old == -1 || next < old);
     }
 
-    private static Use of(List<JsonNode> streams, Optional<Long> connections) {
+    static Use of(List<JsonNode> streams, Optional<Long> connections) {
         Map<String, Part> tiers = new LinkedHashMap<>();
         long messages = 0;
+        long archived = 0;
         for (JsonNode info : streams) {
             JsonNode state = info.path("state");
             boolean memory = "memory".equals(info.at("/config/storage").asText());
-            long bytes = state.path("bytes").asLong();
-            long taken = Math.max(bytes, info.at("/config/max_bytes").asLong());
+            StreamSize size = StreamSize.of(info);
             long consumers = state.path("consumer_count").asLong();
-            Part part =
-                    memory ? new Part(1, consumers, bytes, 0, taken, 0) : new Part(1, consumers, 0, bytes, 0, taken);
+            Part part = memory
+                    ? new Part(1, consumers, size.local(), 0, size.taken(), 0)
+                    : new Part(1, consumers, 0, size.local(), 0, size.taken());
             tiers.merge("R" + info.at("/config/num_replicas").asInt(1), part, Part::plus);
+            archived += size.archived();
             messages += state.path("messages").asLong();
         }
-        return new Use(tiers, connections, messages);
+        return new Use(tiers, connections, messages, archived);
     }
 
     private List<JsonNode> streams(String accountId) {
@@ -134,6 +140,7 @@ public class AccountUse {
         use.connections().ifPresent(open -> check("connections", old.connections(), next.connections(), open));
         check("exports", old.exports(), next.exports(), exports);
         check("imports", old.imports(), next.imports(), imports);
+        check("archive_bytes", old.archiveBytes(), next.archiveBytes(), use.archivedBytes());
         if (next.jetstream() != null) {
             check("jetstream.", old.jetstream(), next.jetstream(), use.all());
             return;

@@ -3,8 +3,10 @@ package io.penstock.controlplane.tenants.account;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.tenants.group.PermissionSet;
+import io.penstock.controlplane.tenants.plan.Limit;
 import jakarta.inject.Singleton;
 import java.util.List;
 
@@ -47,7 +49,8 @@ public class AccountViews {
 
     public AccountLimits limits(AccountEntity row) {
         try {
-            return json.readValue(row.limits, AccountLimits.class);
+            ObjectNode stored = json.readValue(row.limits, ObjectNode.class);
+            return json.treeToValue(stored.put(Limit.ARCHIVE_BYTES.code(), row.archiveLimit()), AccountLimits.class);
         } catch (JsonProcessingException damaged) {
             throw new IllegalStateException("stored limits cannot be read", damaged);
         }

@@ -76,7 +76,7 @@ public class Accounts {
         account.projectId = projectId;
         account.name = name;
         account.state = "active";
-        account.limits = write(defaults.account());
+        account.storeLimits(defaults.account(), json);
         account.homeRegion = regions.forNewAccount();
         account.desiredGeneration = 1;
         account.syncState = "syncing";

@@ -20,6 +20,7 @@ public final class ChosenLimits {
             Amounts usual = AccountShare.of(AccountLimits.initial());
             Amounts own = AccountShare.of(limits);
             unusual.removeIf(limit -> limit.pooled() && own.get(limit) == usual.get(limit) / 4);
+            unusual.remove(Limit.ARCHIVE_BYTES);
             return unusual;
         }
         List<String> names = List.of(row.chosenLimits.split(","));

@@ -6,6 +6,8 @@ import java.util.Collection;
 
 /** The limits that an account gets where none are given: the usual ones, cut down to what the plan has left. Pure. */
 public record DefaultLimits(Room room, String accountId, long maxPayloadBytes) {
+    private static final long USUAL_ARCHIVE_BYTES = 100L << 30;
+
     public AccountLimits account() {
         AccountLimits usual = AccountLimits.initial();
         return new AccountLimits(
@@ -15,6 +17,7 @@ public record DefaultLimits(Room room, String accountId, long maxPayloadBytes) {
                 Math.min(maxPayloadBytes, fit(Limit.PAYLOAD_BYTES, usual.payloadBytes(), 1)),
                 fit(Limit.IMPORTS, usual.imports(), 1),
                 fit(Limit.EXPORTS, usual.exports(), 1),
+                archiveBytes(),
                 usual.wildcardExports(),
                 usual.bearerTokensAllowed(),
                 jetStream(1, 1),
@@ -38,6 +41,13 @@ public record DefaultLimits(Room room, String accountId, long maxPayloadBytes) {
                 usual.memoryMaxStreamBytes(),
                 usual.storageMaxStreamBytes(),
                 usual.maxBytesRequired());
+    }
+
+    /** Half of what is left at most, so that later accounts get some too. */
+    private long archiveBytes() {
+        return room.limits(Limit.ARCHIVE_BYTES)
+                ? Math.min(USUAL_ARCHIVE_BYTES, room.left(accountId, Limit.ARCHIVE_BYTES) / 2)
+                : -1;
     }
 
     /** Never 0, which would mean unlimited streams or an account that nobody can connect to. The pool then refuses the 1. */

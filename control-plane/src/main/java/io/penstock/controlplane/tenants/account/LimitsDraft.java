@@ -17,7 +17,8 @@ public final class LimitsDraft {
             Limit.SUBSCRIPTIONS,
             Limit.PAYLOAD_BYTES,
             Limit.IMPORTS,
-            Limit.EXPORTS);
+            Limit.EXPORTS,
+            Limit.ARCHIVE_BYTES);
     private static final List<Limit> JETSTREAM =
             List.of(Limit.MEMORY_BYTES, Limit.STORAGE_BYTES, Limit.STREAMS, Limit.CONSUMERS, Limit.MAX_ACK_PENDING);
 
@@ -92,6 +93,7 @@ public final class LimitsDraft {
                 value(flat, Limit.PAYLOAD_BYTES, before.payloadBytes()),
                 value(flat, Limit.IMPORTS, before.imports()),
                 value(flat, Limit.EXPORTS, before.exports()),
+                value(flat, Limit.ARCHIVE_BYTES, before.archiveBytes()),
                 before.wildcardExports(),
                 before.bearerTokensAllowed(),
                 before.jetstream() == null ? null : jetStream(flat, before.jetstream()),

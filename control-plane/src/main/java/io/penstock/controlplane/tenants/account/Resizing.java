@@ -87,7 +87,7 @@ public final class Resizing {
     }
 
     private static long rounded(Limit limit, long amount) {
-        boolean size = limit == Limit.STORAGE_BYTES || limit == Limit.MEMORY_BYTES;
+        boolean size = limit == Limit.STORAGE_BYTES || limit == Limit.MEMORY_BYTES || limit == Limit.ARCHIVE_BYTES;
         return size ? amount - amount % (amount >= GIB ? GIB : MIB) : amount;
     }
 

@@ -14,7 +14,8 @@ import java.util.stream.Stream;
 /**
  * What billing allows an organisation, in the form of billing's API. {@code generation} is 0 until billing has named the
  * organisation. A document that lacks a limit is refused, since no value could safely stand in for it. Rates are
- * the exception: earlier releases and plan versions have none, so one that is left out is unlimited.
+ * the exception: earlier releases and plan versions have none, so one that is left out is unlimited. They
+ * have no archive either: see {@link #complete}.
  */
 public record Entitlement(
         String orgId,
@@ -76,7 +77,7 @@ public record Entitlement(
                 new PlanRef("unlimited", 1, "Unlimited"),
                 Amounts.of(limit -> Amounts.UNLIMITED).toWire());
 
-        /** The Free plan of the shipped catalogue. */
+        /** A version of the shipped Free plan, which stands in until billing has answered. */
         static final InitialPlan FREE = new InitialPlan(
                 new PlanRef("free", 2, "Free"),
                 withRates(new RateLimits(50_000, 50L << 20, 1_000, 200), Amounts.of(limit -> switch (limit) {
@@ -85,6 +86,7 @@ public record Entitlement(
                     case CONNECTIONS, STREAMS -> 150;
                     case STORAGE_BYTES -> 15L << 30;
                     case MEMORY_BYTES -> 384L << 20;
+                    case ARCHIVE_BYTES -> 0;
                     case CONSUMERS -> 1_500;
                     case SUBSCRIPTIONS -> 10_000;
                     case PAYLOAD_BYTES -> 1L << 20;
@@ -122,10 +124,14 @@ public record Entitlement(
         throttles = throttles == null ? List.of() : List.copyOf(throttles);
     }
 
-    private static Map<String, Long> complete(Map<String, Long> limits) {
+    /** Limits from before the archive allow none of it, unless they leave storage unlimited. */
+    public static Map<String, Long> complete(Map<String, Long> limits) {
         Map<String, Long> known = new TreeMap<>();
         for (Limit limit : Limit.values()) {
             Long value = Objects.requireNonNull(limits, "limits").get(limit.code());
+            if (value == null && limit == Limit.ARCHIVE_BYTES) {
+                value = Math.min(0, known.get(Limit.STORAGE_BYTES.code()));
+            }
             if (value == null || value < -1) {
                 throw new IllegalArgumentException("limit " + limit.code() + " is " + value);
             }

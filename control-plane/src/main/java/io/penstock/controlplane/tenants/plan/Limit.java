@@ -14,6 +14,8 @@ public enum Limit {
     STORAGE_BYTES(true, null, "of storage"),
     /** Counts every replica. */
     MEMORY_BYTES(true, null, "of memory"),
+    /** Counts each archived byte once. */
+    ARCHIVE_BYTES(true, null, "of archive"),
     STREAMS(true, "stream", "streams"),
     CONSUMERS(true, "consumer", "consumers"),
     SUBSCRIPTIONS(false, "subscription", "subscriptions"),

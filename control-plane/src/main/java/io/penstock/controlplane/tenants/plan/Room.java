@@ -55,6 +55,11 @@ public final class Room {
         return left / Math.max(1, slots) / weight;
     }
 
+    /** What the other accounts leave of a pooled limit. */
+    public long left(String accountId, Limit limit) {
+        return Amounts.left(allowed.get(limit), others(accountId).get(limit));
+    }
+
     /** Refuses one more project or member. */
     public void requireOneMore(Limit limit) {
         requireGrowthAllowed();

@@ -39,7 +39,8 @@ class ConfigFieldsTest {
 
     @Test
     void theApiHasEveryFieldOfTheBroker() {
-        assertThat(ofApi("StreamCreate", "deletion_protection")).hasSameElementsAs(ofBroker(StreamConfig.class));
+        assertThat(ofApi("StreamCreate", "deletion_protection", "archive_after", "local_bytes"))
+                .hasSameElementsAs(ofBroker(StreamConfig.class));
         assertThat(ofApi("ConsumerCreate", "dead_letter_subject", "key_token"))
                 .hasSameElementsAs(ofBroker(ConsumerConfig.class, "durable_name", "direct", "sourcing"));
     }
