@@ -51,6 +51,7 @@ func limits() kind.Attr {
 		sizeOf("payload", "payload_bytes", "Largest message"),
 		number("imports", "Imports from other accounts"),
 		number("exports", "Exports to other accounts"),
+		sizeOf("archive", "archive_bytes", "Messages in object storage, counted once; 0 allows none"),
 		boolean("wildcard_exports", "Whether exports may have wildcards"),
 		boolean("bearer_tokens_allowed", "Whether JWTs may be used without a key"),
 		kind.Attr{Name: "jetstream", Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, ExcludedBy: "tiers", Doc: "Limits of all streams together; excludes `tiers`", Attrs: jetStreamLimits()},

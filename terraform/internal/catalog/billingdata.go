@@ -6,7 +6,7 @@ import (
 	"github.com/penstock/terraform-provider-penstock/internal/kind"
 )
 
-var meters = []string{"egress_bytes", "ingress_bytes", "messages_out", "messages_in", "storage_byte_seconds", "connections_max"}
+var meters = []string{"egress_bytes", "ingress_bytes", "messages_out", "messages_in", "storage_byte_seconds", "archive_byte_seconds", "connections_max"}
 
 func askedOrganization() kind.Attr {
 	return kind.Attr{Name: "organization", Type: kind.String, Mode: kind.Follow, Doc: "Id of the organisation; default: the provider's"}

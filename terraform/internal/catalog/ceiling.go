@@ -94,7 +94,7 @@ func overCeiling(step *engine.PlanStep, account string, group api.Object) error 
 	if step.Plan["storage"] == "memory" {
 		place = "memory"
 	}
-	if bytes, err := quantity.ParseSize(fmt.Sprint(step.Plan["max_bytes"])); err == nil && step.Kind.Name != "consumer" {
+	if bytes, err := quantity.ParseSize(fmt.Sprint(step.Plan["max_bytes"])); err == nil && step.Kind.Name != "consumer" && !mayArchive(step) {
 		for field, what := range map[string]string{place + "_bytes": "all its streams together", place + "_max_stream_bytes": "one stream"} {
 			if most, ok := ceilingOf(group, field); ok && bytes > most {
 				return fmt.Errorf("max_bytes is %v, and account %s allows %d bytes of %s for %s. Lower it, or raise the account's limits", step.Plan["max_bytes"], account, most, place, what)
@@ -107,6 +107,18 @@ func overCeiling(step *engine.PlanStep, account string, group api.Object) error 
 		}
 	}
 	return nil
+}
+
+// mayArchive tells whether max_bytes may count messages in object storage, which the limits on storage leave out.
+func mayArchive(step *engine.PlanStep) bool {
+	metadata, _ := step.Plan["metadata"].(map[string]any)
+	for _, name := range archiveSettings {
+		// A bucket has the settings in its metadata.
+		if step.Config[name] != nil || known(step.Plan, name) || metadata["penstock."+name] != nil {
+			return true
+		}
+	}
+	return false
 }
 
 // ceilingOf gives a limit; none where it is unlimited.

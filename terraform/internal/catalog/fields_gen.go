@@ -62,6 +62,8 @@ var streamFields = []kind.Attr{
 	{Name: "discard_new_per_subject", Type: kind.Bool, Mode: kind.Follow},
 	{Name: "duplicate_window", Type: kind.Duration, Mode: kind.Follow, Unset: kind.ByServer, Doc: "Default 2m, at most max_age."},
 	{Name: "compression", Type: kind.String, Mode: kind.Follow, Unset: "none", OneOf: []string{"none", "s2"}},
+	{Name: "archive_after", Type: kind.Duration, Mode: kind.Follow, Doc: "Messages older than this move to object storage, where clients can still read them. At least 1s."},
+	{Name: "local_bytes", Type: kind.Size, Mode: kind.Follow, Doc: "How much of the newest messages stays on disk; older ones move to object storage. At least 1 KiB."},
 	{Name: "no_ack", Type: kind.Bool, Mode: kind.Follow},
 	{Name: "sealed", Type: kind.Bool, Mode: kind.Follow, Change: kind.OneWay, Doc: "Cannot be undone."},
 	{Name: "deny_delete", Type: kind.Bool, Mode: kind.Follow, Change: kind.OneWay, Doc: "Cannot be undone."},

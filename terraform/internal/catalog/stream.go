@@ -60,7 +60,7 @@ var streamNotes = []kind.Attr{
 	{Name: "max_consumers", Doc: "Consumers at a time; -1 is unlimited"},
 	{Name: "max_msgs", Doc: "Messages; -1 is unlimited"},
 	{Name: "max_msgs_per_subject", Doc: "Messages of each subject; -1 is unlimited"},
-	{Name: "max_bytes", Doc: "Bytes of all messages; -1 is unlimited"},
+	{Name: "max_bytes", Doc: "Bytes of all messages, archived ones included; -1 is unlimited"},
 	{Name: "max_age", Doc: "Life of a message; `0s` is unlimited"},
 	{Name: "max_msg_size", Doc: "Largest message; -1 is the account's limit"},
 	{Name: "discard", Doc: "What happens at a limit: the oldest messages go, or new ones are refused"},
@@ -204,6 +204,8 @@ func windowFor(values kind.Values) int64 {
 	return int64(defaultWindow)
 }
 
+var archiveSettings = []string{"archive_after", "local_bytes"}
+
 func validateStream(config kind.Values) []engine.Fault {
 	var faults []engine.Fault
 	fault := func(attr, text string) { faults = append(faults, engine.Fault{Attr: attr, Text: text}) }
@@ -217,6 +219,11 @@ func validateStream(config kind.Values) []engine.Fault {
 	}
 	if config["allow_msg_schedules"] == true && config["allow_rollup_hdrs"] == false {
 		fault("allow_rollup_hdrs", "Schedules need it: leave it out, or set it to true.")
+	}
+	for _, name := range archiveSettings {
+		if known(config, name) && (config["storage"] == "memory" || config["allow_msg_counter"] == true || config["allow_msg_schedules"] == true) {
+			fault(name, "An archive needs file storage, without allow_msg_counter and allow_msg_schedules.")
+		}
 	}
 	if n, ok := config["num_replicas"].(int64); ok && n%2 == 0 {
 		fault("num_replicas", fmt.Sprintf("%d replicas are one too few or one too many: write 1, 3 or 5.", n))

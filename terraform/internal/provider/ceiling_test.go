@@ -41,6 +41,32 @@ func TestAboveTheAccountsLimitsIsAPlanError(t *testing.T) {
 	}})
 }
 
+func TestAnArchivedStreamMayExceedTheAccountsStorage(t *testing.T) {
+	f := serve(t)
+	with := func(settings string) string {
+		return f.with("%s", limited("1GiB", `
+resource "penstock_stream" "s" {
+  account   = penstock_account.a.id
+  name      = "S"
+  max_bytes = "1TiB"
+  `+settings+`
+}
+resource "penstock_kv_bucket" "b" {
+  account   = penstock_account.a.id
+  name      = "B"
+  max_bytes = "1TiB"
+  metadata  = { "penstock.archive_after" = "7d" }
+}
+`))
+	}
+	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+		{Config: f.with("%s", limited("1GiB", ""))},
+		{Config: with("archive_after = \"168h\"\nstorage = \"memory\""), PlanOnly: true, ExpectError: regexp.MustCompile(`needs file storage`)},
+		{Config: with(`archive_after = "168h"`)},
+		{Config: with(`local_bytes = "100MiB"`), Check: resource.TestCheckNoResourceAttr("penstock_stream.s", "archive_after")},
+	}})
+}
+
 func TestConsumerIsMadeAnewAsChosen(t *testing.T) {
 	f := serve(t)
 	with := func(more string) string {
