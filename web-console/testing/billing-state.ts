@@ -76,6 +76,7 @@ function plan(key: string, price: number, scale: number, description: string): P
     memory_bytes: 0.375 * GIB,
     streams: 150,
     consumers: 1500,
+    archive_bytes: 10 * GIB,
   };
   const limits: Record<LimitName, number> = {
     ...pooled,

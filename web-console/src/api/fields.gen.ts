@@ -67,6 +67,8 @@ export const STREAM_FIELDS: readonly ApiField[] = [
   { name: "discard_new_per_subject", type: "flag" },
   { name: "duplicate_window", type: "duration", serverDefault: true },
   { name: "compression", type: "text", values: ["none","s2"], default: "none" },
+  { name: "archive_after", type: "duration" },
+  { name: "local_bytes", type: "size" },
   { name: "no_ack", type: "flag" },
   { name: "sealed", type: "flag", change: "one-way" },
   { name: "deny_delete", type: "flag", change: "one-way" },

@@ -1512,7 +1512,7 @@ export interface paths {
         put?: never;
         /**
          * Mirror a stream in another region
-         * @description The mirror gets the storage, replicas and limits of the stream. Buckets, mirrors, work queues and interest streams are refused with 409. A dry run answers 200.
+         * @description The mirror gets the storage, replicas, limits, archive settings and metadata of the stream. Buckets, mirrors, work queues and interest streams are refused with 409. A dry run answers 200.
          */
         post: operations["createRegionMirror"];
         delete?: never;
@@ -4339,6 +4339,11 @@ export interface components {
             imports: number;
             /** Format: int64 */
             exports: number;
+            /**
+             * Format: int64
+             * @description Bytes in object storage, counted once whatever the replicas; 0 allows none.
+             */
+            archive_bytes?: number;
             /** @description Whether exports may have wildcards. */
             wildcard_exports: boolean;
             /** @description Whether JWTs may be used without a key. */
@@ -4366,6 +4371,11 @@ export interface components {
             imports?: number | null;
             /** Format: int64 */
             exports?: number | null;
+            /**
+             * Format: int64
+             * @description Bytes in object storage; 0 allows none.
+             */
+            archive_bytes?: number | null;
             /** @description Whether exports may have wildcards. */
             wildcard_exports?: boolean | null;
             /** @description Whether JWTs may be used without a key. */
@@ -4438,6 +4448,11 @@ export interface components {
              * @description Bytes.
              */
             memory_bytes: number;
+            /**
+             * Format: int64
+             * @description Bytes in object storage, counted once. `storage_bytes` leaves them out.
+             */
+            archive_bytes?: number;
             /**
              * Format: int64
              * @description Null where the broker does not tell.
@@ -4818,6 +4833,24 @@ export interface components {
              * @example 72h
              */
             expires_in?: string | null;
+        };
+        /** @description The cost of `archive_bytes`, if the request gave them. It comes on top of the cost of storage. */
+        ArchiveEstimate: {
+            currency: components["schemas"]["Currency"];
+            gb_months: string;
+            included_gb_months: string;
+            /**
+             * Format: int64
+             * @description After the plan's allowance. In the minor unit of the currency.
+             */
+            amount: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            amount_without_allowance: number;
+            /** @description False if the plan does not charge for the archive. */
+            priced: boolean;
         };
         AuditActor: {
             /**
@@ -7139,10 +7172,10 @@ export interface components {
             parts: components["schemas"]["LimitPart"][];
         };
         /**
-         * @description The first eight are pooled per organisation, the others are ceilings for each account. The last four are rates on each node; where limits are given by name, a rate that is left out is unlimited.
+         * @description The first nine are pooled per organisation, the others are ceilings for each account. The last four are rates on each node; where limits are given by name, a rate that is left out is unlimited.
          * @enum {string}
          */
-        LimitName: "accounts" | "projects" | "members" | "connections" | "storage_bytes" | "memory_bytes" | "streams" | "consumers" | "subscriptions" | "payload_bytes" | "imports" | "exports" | "leaf_nodes" | "max_ack_pending" | "messages_per_second" | "bytes_per_second" | "api_calls_per_second" | "connects_per_second";
+        LimitName: "accounts" | "projects" | "members" | "connections" | "storage_bytes" | "memory_bytes" | "streams" | "consumers" | "archive_bytes" | "subscriptions" | "payload_bytes" | "imports" | "exports" | "leaf_nodes" | "max_ack_pending" | "messages_per_second" | "bytes_per_second" | "api_calls_per_second" | "connects_per_second";
         LimitOverride: {
             limit: components["schemas"]["LimitName"];
             /**
@@ -7367,10 +7400,10 @@ export interface components {
             end: components["schemas"]["TailEnd"] | null;
         };
         /**
-         * @description What is measured. Stored bytes count every replica.
+         * @description What is measured. Stored bytes count every replica, and archived bytes count once.
          * @enum {string}
          */
-        Meter: "egress_bytes" | "ingress_bytes" | "messages_out" | "messages_in" | "storage_byte_seconds" | "connections_max";
+        Meter: "egress_bytes" | "ingress_bytes" | "messages_out" | "messages_in" | "storage_byte_seconds" | "connections_max" | "archive_byte_seconds";
         MetricHistory: {
             /**
              * Format: date-time
@@ -9217,6 +9250,17 @@ export interface components {
             duplicate_window: string;
             /** @enum {string} */
             compression?: "none" | "s2";
+            /**
+             * Format: duration-go
+             * @description Messages older than this move to object storage, where clients can still read them. At least 1s. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 168h
+             */
+            archive_after?: string;
+            /**
+             * Format: int64
+             * @description How much of the newest messages stays on disk; older ones move to object storage. At least 1 KiB.
+             */
+            local_bytes?: number;
             no_ack?: boolean;
             /** @description Cannot be undone. */
             sealed?: boolean;
@@ -9365,6 +9409,17 @@ export interface components {
             duplicate_window?: string;
             /** @enum {string} */
             compression?: "none" | "s2";
+            /**
+             * Format: duration-go
+             * @description Messages older than this move to object storage, where clients can still read them. At least 1s. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 168h
+             */
+            archive_after?: string;
+            /**
+             * Format: int64
+             * @description How much of the newest messages stays on disk; older ones move to object storage. At least 1 KiB.
+             */
+            local_bytes?: number;
             no_ack?: boolean;
             /** @description Cannot be undone. */
             sealed?: boolean;
@@ -9518,6 +9573,17 @@ export interface components {
             duplicate_window?: string | null;
             /** @enum {string|null} */
             compression?: "none" | "s2" | null;
+            /**
+             * Format: duration-go
+             * @description Messages older than this move to object storage, where clients can still read them. At least 1s. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 168h
+             */
+            archive_after?: string | null;
+            /**
+             * Format: int64
+             * @description How much of the newest messages stays on disk; older ones move to object storage. At least 1 KiB.
+             */
+            local_bytes?: number | null;
             no_ack?: boolean | null;
             /** @description Cannot be undone. */
             sealed?: boolean | null;
@@ -9693,9 +9759,19 @@ export interface components {
             messages: string;
             /**
              * Format: int64
-             * @description Bytes.
+             * @description Bytes, archived messages included.
              */
             bytes: number;
+            /**
+             * Format: int64
+             * @description Bytes on the disk of each replica, with the index of archived messages. Only for a stream with an archive.
+             */
+            local_bytes?: number;
+            /**
+             * Format: int64
+             * @description Bytes of the messages in object storage. Only for a stream with an archive.
+             */
+            archived_bytes?: number;
             /** Format: uint64 */
             first_seq: string;
             /** Format: uint64 */
@@ -10016,6 +10092,7 @@ export interface components {
             amount_without_allowance: number;
             /** @description False if the plan does not charge for storage. */
             priced: boolean;
+            archive?: components["schemas"]["ArchiveEstimate"];
         };
         UsagePoint: {
             /** Format: date-time */
@@ -18124,6 +18201,8 @@ export interface operations {
             query: {
                 /** @description Replicas included. */
                 storage_bytes: number;
+                /** @description Archived bytes, which the answer prices in `archive`. */
+                archive_bytes?: number;
             };
             header?: never;
             path: {

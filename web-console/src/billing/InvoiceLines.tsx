@@ -9,9 +9,12 @@ import { BillingRead, MoreRows, SumRow } from './parts';
 import { QuantityTable } from './QuantityTable';
 import { useOrg } from './use-org';
 
+const BY_GB_MONTH = 'The line is the sum of these hours. 1 GB-month is 1 GB for every second of that month.';
+
 const HOW_BILLED: Partial<Record<Meter, string>> = {
   egress_bytes: 'The line is the sum of these hours. 1 GB is 1,000,000,000 bytes.',
-  storage_byte_seconds: 'The line is the sum of these hours. 1 GB-month is 1 GB for every second of that month.',
+  storage_byte_seconds: BY_GB_MONTH,
+  archive_byte_seconds: BY_GB_MONTH,
   connections_max: "The line is the 95th percentile of the organisation's hourly maxima.",
 };
 

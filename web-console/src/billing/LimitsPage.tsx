@@ -132,7 +132,7 @@ function Tables({ org, data }: { org: string; data: Limits }) {
   const pooled = limits.filter((limit) => limit.scope === 'organization');
   return (
     <div className="narrow-page">
-      <Section first title="Pool of the organisation" aside="storage counts every replica">
+      <Section first title="Pool of the organisation" aside="storage counts every replica, the archive one copy">
         {pooled.some(isOver) ? (
           <p className="ink2 small finding">
             More is handed out than the plan allows. Everything keeps working, but what is over cannot be raised.

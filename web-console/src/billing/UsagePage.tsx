@@ -135,7 +135,7 @@ function Charts({ series, view: { meter, window, group } }: { series: readonly U
     .sort((a, b) => Number(b.total - a.total));
   const points = charts.flatMap((chart) => chart.points);
   const most = points.reduce((found, point) => (point.quantity > found ? point.quantity : found), 0n);
-  const top = axisTop(most, meter === 'storage_byte_seconds' ? 3600n : 1n);
+  const top = axisTop(most, words.unit === 'byte-seconds' ? 3600n : 1n);
   return (
     <>
       {charts.slice(0, shown).map(({ key, name, total, points: own }) => (

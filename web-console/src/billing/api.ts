@@ -39,10 +39,13 @@ export function useUsage(org: string, meter: Meter, window: UsageWindow, group: 
   );
 }
 
-export function useStorageEstimate(org: string, bytes: number | null) {
-  const params = { path: { org }, query: { storage_bytes: bytes ?? 0 } };
+export function useStorageEstimate(org: string, bytes: number | null, archived?: number) {
+  const params = {
+    path: { org },
+    query: { storage_bytes: bytes ?? 0, ...(archived === undefined ? {} : { archive_bytes: archived }) },
+  };
   return useBillingQuery(
-    ['estimate', org, bytes],
+    ['estimate', org, bytes, archived],
     () => api.GET('/v1/orgs/{org}/usage/estimate', { params }),
     bytes !== null,
   );

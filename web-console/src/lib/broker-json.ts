@@ -23,9 +23,17 @@ function nanos(text: string): number {
   return Math.round((parseDuration(text) ?? 0) * 1e6);
 }
 
+/** The API has fields for what the broker reads from a stream's metadata. */
+export function archiveMetadata(config: StreamCreate): Record<string, string> {
+  return {
+    ...(config.archive_after ? { 'penstock.archive_after': config.archive_after } : {}),
+    ...(config.local_bytes ? { 'penstock.local_bytes': String(config.local_bytes) } : {}),
+  };
+}
+
 export function streamToBroker(config: StreamCreate): object {
-  // Only the API knows this field, and the broker refuses fields that it does not know.
-  return toBroker({ ...config, deletion_protection: undefined }) as object;
+  // Only the API knows these fields, and the broker refuses fields that it does not know.
+  return toBroker({ ...config, deletion_protection: undefined, archive_after: undefined, local_bytes: undefined }) as object;
 }
 
 /** The API has fields for what the broker reads from a consumer's metadata. */

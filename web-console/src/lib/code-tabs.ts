@@ -1,6 +1,6 @@
 import type { Consumer, ConsumerCreate, ConsumerPatch, StreamCreate, StreamPatch } from '../api/types';
 import { render, type TerraformKind } from '../terraform/render';
-import { brokerJson, consumerMetadata, consumerToBroker, streamToBroker } from './broker-json';
+import { archiveMetadata, brokerJson, consumerMetadata, consumerToBroker, streamToBroker } from './broker-json';
 import type { CodeTab } from '../ui/Code';
 import { FLAG_A_LINE, natsCommand, shell } from './shell';
 import { TITLED_CONSUMER_FIELDS, TITLED_STREAM_FIELDS } from './titled-fields';
@@ -62,7 +62,7 @@ function richFlags(config: StreamCreate): (string | null)[] {
 }
 
 export function streamAddCommand(stream: StreamCreate, minReplicas = 1): string {
-  const metadata = { ...stream.metadata, ...singleReplica(stream.num_replicas, minReplicas) };
+  const metadata = { ...stream.metadata, ...archiveMetadata(stream), ...singleReplica(stream.num_replicas, minReplicas) };
   const config = Object.keys(metadata).length ? { ...stream, metadata } : stream;
   if (originsBeyondFlags(config) || TITLED_STREAM_FIELDS.some(({ name }) => name in config)) return brokerRequest(`$JS.API.STREAM.CREATE.${config.name || 'NAME'}`, streamToBroker(config));
   return natsCommand('stream add', [config.name || 'NAME'], [

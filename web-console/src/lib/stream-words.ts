@@ -1,6 +1,6 @@
 import type { Stream } from '../api/types';
 import type { State } from '../ui/StateMark';
-import { durationShort, parseDuration } from './duration';
+import { durationShort, durationWords, parseDuration } from './duration';
 import { big, bytes, count } from './format';
 import { subjectsOverlap } from './subject';
 
@@ -43,6 +43,11 @@ export function keepsWords(stream: Stream): string {
         : 'Keeps until one worker acks';
   if (stream.max_bytes < 0 && stream.max_msgs < 0) return what;
   return `${what}, ${stream.discard === 'old' ? 'drops the oldest first' : 'refuses new ones when full'}`;
+}
+
+/** "older than 7 days or beyond the newest 2 GB"; empty for a stream that archives nothing. */
+export function archivedWords(afterMs: number | null, localBytes: number | null): string {
+  return [afterMs && `older than ${durationWords(afterMs)}`, localBytes && `beyond the newest ${bytes(localBytes)}`].filter(Boolean).join(' or ');
 }
 
 /** How full the stream is by the limit that acts first; null where none is set. */

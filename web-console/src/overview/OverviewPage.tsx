@@ -33,6 +33,7 @@ function Limits({ account }: { account: Account }) {
   const rows = [
     { name: 'Storage on file', used: usage.storage_bytes, most: stored.storage_bytes, show: bytes, at: 'publishing to file streams is refused' },
     { name: 'Memory', used: usage.memory_bytes, most: stored.memory_bytes, show: bytes, at: 'publishing to memory streams is refused' },
+    { name: 'Archive', used: usage.archive_bytes || null, most: limits.archive_bytes ?? 0, show: bytes, at: 'archiving stops' },
     { name: 'Streams and buckets', used: usage.streams, most: stored.streams, show: count, at: 'new ones are refused' },
     { name: 'Consumers', used: usage.consumers, most: stored.consumers, show: count, at: 'new consumers are refused' },
     { name: 'Connections', used: usage.connections, most: limits.connections, show: count, at: 'new clients are refused' },

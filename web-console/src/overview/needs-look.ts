@@ -64,6 +64,7 @@ function ofLimits(account: Account | undefined): Look[] {
   const rows: [string, number | null, number][] = [
     ['Storage on file', usage.storage_bytes, most.storage_bytes],
     ['Storage in memory', usage.memory_bytes, most.memory_bytes],
+    ['Archive', usage.archive_bytes || null, limits.archive_bytes ?? 0],
     ['Streams', usage.streams, most.streams],
     ['Consumers', usage.consumers, most.consumers],
     ['Connections', usage.connections, limits.connections],

@@ -10,6 +10,7 @@ export type LimitField =
   | 'payload_bytes'
   | 'imports'
   | 'exports'
+  | 'archive_bytes'
   | 'js.storage_bytes'
   | 'js.memory_bytes'
   | 'js.streams'
@@ -31,6 +32,7 @@ export const LIMITS: readonly LimitRow[] = [
   { field: 'payload_bytes', name: 'Largest message', effect: 'The publisher is disconnected.', size: true },
   { field: 'js.storage_bytes', name: 'Storage on file', effect: 'Publishing to file streams is refused.', size: true },
   { field: 'js.memory_bytes', name: 'Storage in memory', effect: 'Publishing to memory streams is refused.', size: true },
+  { field: 'archive_bytes', name: 'Archive', effect: 'Messages stay on disk; publishing may be refused.', size: true },
   { field: 'js.streams', name: 'Streams', effect: 'New streams and buckets are refused.', size: false },
   { field: 'js.consumers', name: 'Consumers', effect: 'New consumers are refused.', size: false },
   { field: 'js.max_ack_pending', name: 'Unacknowledged per consumer', effect: 'Larger values are refused.', size: false },
@@ -45,7 +47,7 @@ const ZERO_IS_NONE: readonly LimitField[] = ['js.streams', 'js.consumers'];
 
 export function limitOf(account: Account, field: LimitField): number {
   const [group, name] = field.split('.');
-  const value = Number(name ? jetStream(account)[name as 'streams'] : account.limits[group as 'connections']);
+  const value = Number(name ? jetStream(account)[name as 'streams'] : (account.limits[group as 'archive_bytes'] ?? 0));
   return value === 0 && ZERO_IS_NONE.includes(field) ? -1 : value;
 }
 
@@ -57,6 +59,8 @@ export function usedOf(account: Account, field: LimitField): number | null {
       return account.usage?.storage_bytes ?? null;
     case 'js.memory_bytes':
       return account.usage?.memory_bytes ?? null;
+    case 'archive_bytes':
+      return account.usage?.archive_bytes ?? null;
     case 'js.streams':
       return account.usage?.streams ?? null;
     case 'js.consumers':

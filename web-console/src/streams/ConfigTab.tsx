@@ -17,7 +17,7 @@ const GROUPS: [string, (keyof Stream)[]][] = [
     'Retention',
     ['retention', 'max_age', 'max_bytes', 'max_msgs', 'max_msgs_per_subject', 'max_msg_size', 'discard', 'discard_new_per_subject', 'duplicate_window', 'max_consumers'],
   ],
-  ['Storage', ['storage', 'num_replicas', 'compression', 'placement', 'first_seq']],
+  ['Storage', ['storage', 'num_replicas', 'compression', 'archive_after', 'local_bytes', 'placement', 'first_seq']],
   [
     'Behaviour',
     ['no_ack', 'allow_direct', 'mirror_direct', 'allow_rollup_hdrs', 'allow_msg_ttl', 'allow_atomic', 'allow_batched', 'allow_msg_counter', 'allow_msg_schedules', 'republish', 'consumer_limits'],

@@ -13,7 +13,7 @@ interface Props {
   storage: string;
 }
 
-function Row({ label, value, note }: { label: string; value: string; note?: string | false }) {
+export function Row({ label, value, note }: { label: string; value: string; note?: string | false }) {
   return (
     <tr>
       <td className="ink2">{label}</td>

@@ -1,4 +1,4 @@
-import type { Account, UpdateImpact } from '../api/types';
+import type { Account, Stream, UpdateImpact } from '../api/types';
 import type { DryRunState } from '../api/use-dry-run';
 import { jetStream } from '../lib/account-words';
 import { bytes, bytesOf, share } from '../lib/format';
@@ -7,19 +7,24 @@ import { CodeTabs, type CodeTab } from '../ui/Code';
 import { LevelTube } from '../ui/LevelTube';
 import { streamReadings } from './stream-form';
 import { allRead } from '../lib/typed/reading';
+import { ArchiveRows } from './ArchiveRows';
 import { DryRunImpact } from './DryRunImpact';
 import { FullStreamRows } from './FullStreamRows';
 
 interface Props {
   form: StreamForm;
   account: Account | undefined;
+  /** What the stream holds, if it exists. */
+  state?: Stream['state'];
   dryRun: DryRunState<{ impact?: UpdateImpact }>;
   tabs: readonly CodeTab[];
 }
 
 /** What pressing the button will do, said in words, figures and code. */
-export function StreamAside({ form, account, dryRun, tabs }: Props) {
-  const size = toConfig(form).max_bytes ?? -1;
+export function StreamAside({ form, account, state, dryRun, tabs }: Props) {
+  const config = toConfig(form);
+  const size = config.max_bytes ?? -1;
+  const archives = Boolean(config.archive_after ?? config.local_bytes);
   const read = allRead(streamReadings(form));
   const limit = account ? jetStream(account)[form.storage === 'file' ? 'storage_bytes' : 'memory_bytes'] : -1;
   const used = account?.usage ? (form.storage === 'file' ? account.usage.storage_bytes : account.usage.memory_bytes) : null;
@@ -54,7 +59,8 @@ export function StreamAside({ form, account, dryRun, tabs }: Props) {
                 </td>
               </tr>
             ) : null}
-            {account && read ? <FullStreamRows org={account.organization_id} maxBytes={size} replicas={toConfig(form).num_replicas ?? 1} storage={form.storage} accountLimit={limit} /> : null}
+            {account && read && archives ? <ArchiveRows account={account} form={form} state={state} /> : null}
+            {account && read && !archives ? <FullStreamRows org={account.organization_id} maxBytes={size} replicas={config.num_replicas ?? 1} storage={form.storage} accountLimit={limit} /> : null}
           </tbody>
         </table>
       </DryRunImpact>

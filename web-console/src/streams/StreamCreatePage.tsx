@@ -28,6 +28,8 @@ const FIELD_OF: Record<string, keyof StreamForm> = {
   max_msgs_per_subject: 'maxMsgsPerSubject',
   max_msg_size: 'maxMsgSize',
   duplicate_window: 'dupWindow',
+  archive_after: 'archiveAfter',
+  local_bytes: 'localBytes',
   max_consumers: 'maxConsumers',
   mirror: 'mirror',
   sources: 'sources',

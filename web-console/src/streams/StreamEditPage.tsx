@@ -164,6 +164,7 @@ function Editor({ start, account, onRestart }: EditorProps) {
           <StreamAside
             form={form.values}
             account={accountQuery.data}
+            state={start.state}
             dryRun={dryRun}
             tabs={[
               { name: 'Diff', language: 'diff', text: diffText(list) },

@@ -5,7 +5,7 @@ import { Choice } from '../ui/Field';
 import { CheckField, Locked, More, TextField } from '../ui/FormFields';
 import { MediumField, NodeTagsField, ReplicasField } from './SharedFields';
 import type { StreamFormApi } from './StreamFields';
-import { CountField, DurationField, SequenceField } from '../ui/TypedFields';
+import { CountField, DurationField, SequenceField, SizeField } from '../ui/TypedFields';
 
 interface Props {
   form: StreamFormApi;
@@ -16,6 +16,21 @@ type Flag = 'compress' | 'allowDirect' | 'mirrorDirect' | 'allowRollup' | 'allow
 
 function Check({ form, field, text, help, fixed }: { form: StreamFormApi; field: Flag; text: string; help: string; fixed?: string | undefined }) {
   return <CheckField checked={form.values[field]} onChange={(checked) => form.setFieldValue(field, checked)} text={text} help={help} fixed={fixed} error={form.errors[field]} />;
+}
+
+function Archive({ form }: Pick<Props, 'form'>) {
+  return (
+    <div className="form-group">
+      <h2>Archive</h2>
+      <div>
+        <div className="pair">
+          <DurationField label="Archive after" placeholder="never" {...textProps(form, 'archiveAfter')} {...unitProps(form, 'archiveAfterUnit')} />
+          <SizeField label="Keep on disk" {...textProps(form, 'localBytes')} {...unitProps(form, 'localBytesUnit')} />
+        </div>
+        <p className="small ink3">With either set, older messages move to object storage and are stored once. Clients read them as before, and the limits under Retention still count them.</p>
+      </div>
+    </div>
+  );
 }
 
 export function StorageAndBehaviour({ form, editing }: Props) {
@@ -57,6 +72,7 @@ export function StorageAndBehaviour({ form, editing }: Props) {
           </More>
         </div>
       </div>
+      <Archive form={form} />
       <div className="form-group">
         <h2>Behaviour</h2>
         <div>

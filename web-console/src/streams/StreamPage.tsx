@@ -42,6 +42,7 @@ import { PurgeDialog } from './PurgeDialog';
 import { StreamGauge } from './StreamGauge';
 
 // The page opens on its messages, and the rest would take it over the first route's budget.
+const ArchiveSection = lazy(async () => ({ default: (await import('./ArchiveSection')).ArchiveSection }));
 const CountersTab = lazy(async () => ({ default: (await import('../schedules/CountersTab')).CountersTab }));
 const SchedulesTab = lazy(async () => ({ default: (await import('../schedules/SchedulesTab')).SchedulesTab }));
 const ConfigTab = lazy(async () => ({ default: (await import('./ConfigTab')).ConfigTab }));
@@ -205,6 +206,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
         <StreamGauge account={account} stream={stream} readAt={readAt} />
         <Losses status={stream.status} />
       </div>
+      <Suspense>{stream.state.archived_bytes === undefined ? null : <ArchiveSection stream={stream} />}</Suspense>
       <OriginsSection of={stream} />
       <TabList
         id={id}

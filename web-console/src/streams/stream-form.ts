@@ -41,6 +41,10 @@ export interface StreamForm extends OriginsForm, TitledForm {
   persist: 'default' | 'async';
   firstSeq: string;
   compress: boolean;
+  archiveAfter: string;
+  archiveAfterUnit: FormUnit;
+  localBytes: string;
+  localBytesUnit: SizeUnit;
   noAck: boolean;
   allowDirect: boolean;
   mirrorDirect: boolean;
@@ -94,6 +98,10 @@ export const EMPTY_STREAM: StreamForm = {
   persist: 'default',
   firstSeq: '',
   compress: false,
+  archiveAfter: '',
+  archiveAfterUnit: 'days',
+  localBytes: '',
+  localBytesUnit: 'GB',
   noAck: false,
   allowDirect: true,
   mirrorDirect: false,
@@ -128,6 +136,8 @@ export function streamReadings(form: StreamForm) {
     maxConsumers: aboveZero(readCount(form.maxConsumers), 'A number of consumers'),
     dupWindow: aboveZero(readDuration(form.dupWindow, form.dupWindowUnit), 'A window'),
     markerTtl: aboveZero(readDuration(form.markerTtl, form.markerTtlUnit), 'A time'),
+    archiveAfter: aboveZero(readDuration(form.archiveAfter, form.archiveAfterUnit), 'An age'),
+    localBytes: aboveZero(readSize(form.localBytes, form.localBytesUnit), 'A size'),
     firstSeq: readSequence(form.firstSeq),
     limitAckPending: aboveZero(readCount(form.limitAckPending), 'A number of messages'),
     limitInactive: aboveZero(readDuration(form.limitInactive, form.limitInactiveUnit), 'A time'),
@@ -146,6 +156,11 @@ function schedulesProblem(form: StreamForm): string | null {
   if (form.mirror || form.sources.length) return 'A stream with a mirror or sources cannot have schedules.';
   if (form.discard === 'new') return 'Schedules need “Drop the oldest”.';
   return form.denyPurge ? 'A schedule replaces the one before it, which “Forbid purging” does not allow.' : null;
+}
+
+function archiveProblem(form: StreamForm): string | null {
+  if (form.storage === 'memory') return 'An archive needs file storage.';
+  return form.allowCounter || form.allowSchedules ? 'A stream with counters or schedules cannot have an archive.' : null;
 }
 
 /** Reasons by field; an empty object means that the form can be sent. */
@@ -174,5 +189,9 @@ export function streamErrors(form: StreamForm): StreamErrors {
   if (form.mirror && valueOf(read.firstSeq)) note('firstSeq', 'A mirror keeps the sequences of its origin.');
   note('allowCounter', form.allowCounter ? counterProblem(form) : null);
   note('allowSchedules', form.allowSchedules ? schedulesProblem(form) : null);
+  const after = valueOf(read.archiveAfter);
+  const local = valueOf(read.localBytes);
+  if (after) note('archiveAfter', after < 1000 ? 'At least 1 second.' : archiveProblem(form));
+  if (local) note('localBytes', local < 1024 ? 'At least 1 KiB.' : archiveProblem(form));
   return errors;
 }

@@ -12,6 +12,9 @@ describe('the configuration of the form', () => {
     const config = toConfig(form({ maxAge: '7', maxBytes: '20', maxMsgSize: '1', discard: 'new', compress: true }));
     expect(config).toMatchObject({ max_age: '168h', max_bytes: 20_000_000_000, max_msg_size: 1_000_000, max_msgs: -1, discard: 'new', compression: 's2', duplicate_window: '2m' });
   });
+  it.each(['1', '3'] as const)('promises publishers nothing for a mirror with %s replicas', (replicas) => {
+    expect(streamSentence(form({ mirror: EMPTY_SOURCE, replicas }))).toMatch(/The copy is on disk.* may lag behind its origin\.$/);
+  });
   it('comes back the same from a stream that has it', () => {
     const start = form({ maxAge: '36', maxAgeUnit: 'hours', maxBytes: '512', maxBytesUnit: 'MB', maxMsgs: '1000', storage: 'memory', denyPurge: true });
     const stream = makeStream('ORDERS', ['orders.>'], toConfig(start) as object).stream;

@@ -4,6 +4,7 @@ import { durationWords, toDuration } from '../lib/duration';
 import { bytes, count } from '../lib/format';
 import { pairsFrom, pairsText } from '../lib/pairs';
 import { replicasOf } from '../lib/replicas';
+import { archivedWords } from '../lib/stream-words';
 import { fromOrigins, toOrigins } from '../origins/source-form';
 import { EMPTY_STREAM, type StreamForm, streamReadings } from './stream-form';
 import { countText } from '../lib/typed/count';
@@ -22,6 +23,8 @@ function extras(form: StreamForm): Partial<StreamCreate> {
   const inactive = valueOf(read.limitInactive);
   const ackPending = valueOf(read.limitAckPending);
   const marker = valueOf(read.markerTtl);
+  const after = valueOf(read.archiveAfter);
+  const local = valueOf(read.localBytes);
   const limits = {
     ...(inactive === null ? {} : { inactive_threshold: toDuration(inactive) }),
     ...(ackPending === null ? {} : { max_ack_pending: ackPending }),
@@ -41,6 +44,8 @@ function extras(form: StreamForm): Partial<StreamCreate> {
     ...set('discard_new_per_subject', form.discardPerSubject),
     ...set('allow_msg_ttl', form.allowMsgTtl),
     ...(marker === null ? {} : { subject_delete_marker_ttl: toDuration(marker) }),
+    ...(after ? { archive_after: toDuration(after) } : {}),
+    ...(local ? { local_bytes: local } : {}),
     ...given('placement', placement),
     ...(form.persist === 'async' ? { persist_mode: 'async' as const } : {}),
     ...(firstSeq ? { first_seq: firstSeq } : {}),
@@ -116,6 +121,8 @@ export function fromStream(stream: Stream): StreamForm {
   const marker = durationField(stream.subject_delete_marker_ttl, 'minutes');
   const inactive = durationField(stream.consumer_limits?.inactive_threshold, 'minutes');
   const maxBytes = sizeField(stream.max_bytes, 'GB');
+  const after = durationField(stream.archive_after, 'days');
+  const local = sizeField(stream.local_bytes ?? -1, 'GB');
   const largest = sizeField(stream.max_msg_size, 'MB');
   return {
     ...fromTitled(TITLED_STREAM_FIELDS, stream),
@@ -141,6 +148,10 @@ export function fromStream(stream: Stream): StreamForm {
     dupWindowUnit: window.unit,
     storage: stream.storage,
     compress: stream.compression === 's2',
+    archiveAfter: after.text,
+    archiveAfterUnit: after.unit,
+    localBytes: local.text,
+    localBytesUnit: local.unit,
     allowDirect: stream.allow_direct ?? false,
     allowRollup: stream.allow_rollup_hdrs ?? false,
     denyDelete: stream.deny_delete ?? false,
@@ -192,6 +203,16 @@ export function oneWay(list: readonly Change[]): Change[] {
   return list.filter((change) => change.field in ONE_WAY && change.to === true);
 }
 
+function durabilitySentence({ storage, replicas, mirror }: StreamForm): string {
+  if (storage === 'memory') {
+    return replicas === '1'
+      ? 'Messages are held in memory and are lost when the node restarts.'
+      : `Messages are held in the memory of ${replicas} nodes and are lost when a majority of them stops at once.`;
+  }
+  if (mirror) return `The copy is on disk${replicas === '1' ? '' : `, with ${replicas} replicas,`} and may lag behind its origin.`;
+  return `Every message is ${replicas === '1' ? 'on disk' : `with a majority of ${replicas} replicas`} before its publisher hears OK.`;
+}
+
 /** What the stream will do, in one or two plain sentences. */
 export function streamSentence(form: StreamForm): string {
   const read = streamReadings(form);
@@ -220,15 +241,9 @@ export function streamSentence(form: StreamForm): string {
   if (size || messages) {
     parts.push(form.discard === 'old' ? 'When full, the oldest go first.' : 'When full, new messages are refused until there is room.');
   }
-  parts.push(
-    form.storage === 'file'
-      ? form.replicas === '1'
-        ? 'Every message is on disk before its publisher hears OK.'
-        : `Every message is with a majority of ${form.replicas} replicas before its publisher hears OK.`
-      : form.replicas === '1'
-        ? 'Messages are held in memory and are lost when the node restarts.'
-        : `Messages are held in the memory of ${form.replicas} nodes and are lost when a majority of them stops at once.`,
-  );
+  parts.push(durabilitySentence(form));
+  const archived = archivedWords(valueOf(read.archiveAfter), valueOf(read.localBytes));
+  if (archived) parts.push(`Archives messages ${archived}.`);
   if (form.allowCounter) parts.push('Each subject is a counter.');
   if (form.allowSchedules) parts.push('Publishes messages on a schedule.');
   if (form.noAck) parts.push('Publishers get no answer.');

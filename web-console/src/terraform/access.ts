@@ -33,6 +33,7 @@ export const ACCOUNT: readonly Attribute[] = [
     size('payload', 'payload_bytes'),
     number('imports'),
     number('exports'),
+    size('archive', 'archive_bytes'),
     flag('wildcard_exports', null),
     flag('bearer_tokens_allowed', null),
     object('jetstream', jetStream),

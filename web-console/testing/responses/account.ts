@@ -27,6 +27,7 @@ function account({ state, now }: Call) {
       payload_bytes: 1_048_576,
       imports: -1,
       exports: -1,
+      archive_bytes: 100e9,
       ...limits,
       jetstream: {
         memory_bytes: 1_000_000_000,
@@ -48,6 +49,7 @@ function account({ state, now }: Call) {
       consumers: streams.reduce((sum, stream) => sum + stream.state.consumer_count, 0),
       storage_bytes: streams.reduce((sum, stream) => sum + stream.state.bytes, 0),
       memory_bytes: 0,
+      archive_bytes: 0,
       connections: state.connections,
     },
     sync: { desired_generation: 412, observed_generation: 412, state: 'synced', last_error: null, since: iso(now) },

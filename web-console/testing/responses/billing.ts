@@ -8,6 +8,7 @@ const SHARES: Record<string, number> = {
   connections: 400,
   storage_bytes: 200e9,
   memory_bytes: 1e9,
+  archive_bytes: 100e9,
   streams: 100,
   consumers: 500,
 };

@@ -6,6 +6,7 @@ import type { LimitField } from '../../settings/limits-model';
 export const PLAN_LIMITS: readonly { name: LimitName; label: string; field?: LimitField }[] = [
   { name: 'storage_bytes', label: 'Storage on file', field: 'js.storage_bytes' },
   { name: 'memory_bytes', label: 'Storage in memory', field: 'js.memory_bytes' },
+  { name: 'archive_bytes', label: 'Archive', field: 'archive_bytes' },
   { name: 'connections', label: 'Connections', field: 'connections' },
   { name: 'streams', label: 'Streams', field: 'js.streams' },
   { name: 'consumers', label: 'Consumers', field: 'js.consumers' },

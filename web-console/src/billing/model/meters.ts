@@ -25,6 +25,12 @@ export const METERS = {
     unit: 'byte-seconds',
     rounded: byteHours,
   },
+  archive_byte_seconds: {
+    name: 'Archive',
+    means: 'Bytes in object storage, counted once, over time: 1 GB kept for a day is 24 GB-hours.',
+    unit: 'byte-seconds',
+    rounded: byteHours,
+  },
   connections_max: {
     name: 'Connections',
     means: 'The most clients connected at once.',
