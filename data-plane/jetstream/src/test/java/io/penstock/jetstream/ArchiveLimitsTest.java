@@ -1,0 +1,179 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.Answers.error;
+import static io.penstock.jetstream.TestingMembers.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.internal.Restriction;
+import io.penstock.jetstream.account.Resources;
+import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.jetstream.JsException;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Which streams may archive, and how their bytes count towards limits. In virtual time. */
+class ArchiveLimitsTest {
+    /** A message on the subject S then counts for 1,000 bytes. */
+    private static final String PAYLOAD = "x".repeat(969);
+
+    private static final String TEN_MESSAGES = "\"metadata\":{\"penstock.local_bytes\":\"10kB\"}";
+
+    private final TestingNode node = new TestingNode().withArchive();
+
+    private static JetStreamLimits plan(long storage, long archive) {
+        return new JetStreamLimits(-1, storage, -1, -1, -1, -1, -1, false, Map.of())
+                .withPlan(true, Restriction.NONE)
+                .withArchive(archive);
+    }
+
+    private void start(JetStreamLimits limits, String stream) {
+        node.limits = limits;
+        assertThat(error(node.start().createStream("S", stream))).isZero();
+    }
+
+    private JsonNode update(String settings) {
+        return node.api("STREAM.UPDATE.S", "{\"name\":\"S\"," + settings + "}");
+    }
+
+    /** Publishes one message after the other, and returns the first refusal or the last acknowledgement. */
+    private JsonNode publish(int count) {
+        JsonNode answer = null;
+        for (int i = 0; i < count && (answer == null || error(answer) == 0); i++) {
+            TestingNode.Inbox inbox = send(1);
+            for (int step = 0; step < 50 && inbox.messages.isEmpty(); step++) {
+                node.loop.advance(SECOND / 10);
+            }
+            answer = TestingNode.json(inbox.messages.getFirst());
+        }
+        return answer;
+    }
+
+    private TestingNode.Inbox send(int count) {
+        TestingNode.Inbox inbox = node.inbox();
+        for (int i = 0; i < count; i++) {
+            node.send("S", inbox.subject, PAYLOAD);
+        }
+        node.loop.runAll();
+        return inbox;
+    }
+
+    private long state(String field) {
+        return node.api("STREAM.INFO.S", "").requiredAt("/state/" + field).asLong();
+    }
+
+    private static void refused(JsonNode answer, int code, String text) {
+        assertThat(answer.at("/error/description").asText()).contains(text);
+        assertThat(error(answer)).isEqualTo(code);
+    }
+
+    @Test
+    void settingsThatCannotWorkAreRefusedByName() {
+        start(plan(-1, 0), "");
+        refused(update("\"metadata\":{\"penstock.archive_after\":\"soon\"}"), 10052, "penstock.archive_after must");
+        refused(update(TEN_MESSAGES), 10052, "archive_bytes limit is 0");
+        refused(node.createStream("T", TEN_MESSAGES + ",\"storage\":\"memory\""), 10052, "memory storage");
+        for (String setting : List.of("allow_msg_counter", "allow_msg_schedules")) {
+            refused(node.createStream("T", TEN_MESSAGES + ",\"" + setting + "\":true"), 10052, setting);
+        }
+        refused(new TestingNode().start().createStream("T", TEN_MESSAGES), 10052, "jetstream.archive");
+        assertThat(node.api("STREAM.INFO.S", "").toString() + node.api("INFO", ""))
+                .doesNotContain("archived_bytes", "local_bytes");
+    }
+
+    @Test
+    void aStreamThatArchivesCanBeCreatedAgainAndEditedAfterItsAccountLostTheArchive() {
+        start(plan(-1, -1), TEN_MESSAGES);
+        node.hosts.enable("A", node.client, plan(-1, 0));
+        assertThat(node.createStream("S", "").at("/config/metadata").toString()).contains("10kB");
+        assertThat(error(update(TEN_MESSAGES + ",\"max_msgs\":5"))).isZero();
+    }
+
+    @Test
+    void aStreamOutgrowsItsNodeAndItsAccountsStorage() {
+        node.options = node.options.toBuilder().maxStorage(60_000).build();
+        start(plan(60_000, 1_000_000), TEN_MESSAGES + ",\"max_bytes\":500000");
+
+        assertThat(publish(150).path("seq").asInt()).isEqualTo(150);
+        node.loop.advance(5 * SECOND);
+
+        assertThat(state("bytes")).isEqualTo(150_000);
+        JsonNode account = node.api("INFO", "");
+        assertThat(account.path("archived_bytes").asLong()).isEqualTo(state("archived_bytes")).isGreaterThan(130_000);
+        assertThat(account.path("storage").asLong()).isEqualTo(state("local_bytes"));
+        assertThat(account.path("max_archived_bytes").asLong()).isEqualTo(1_000_000);
+        refused(update("\"max_bytes\":500000"), 10047, "lower max_bytes");
+        node.api("STREAM.DELETE.S", "");
+        assertThat(node.api("INFO", "").has("archived_bytes")).isFalse();
+    }
+
+    @Test
+    void maxBytesDoesNotExemptAnArchivedStreamFromThePool() {
+        start(plan(5_500, -1), "\"metadata\":{\"penstock.archive_after\":\"7d\"},\"max_bytes\":500000");
+        assertThat(error(publish(10))).isEqualTo(10002);
+        assertThat(state("messages")).isEqualTo(5);
+    }
+
+    @Test
+    void anOutageStopsPublishersAtTwiceTheAllowanceUntilUploadsResume() {
+        start(plan(-1, -1), TEN_MESSAGES);
+        node.objects.fail();
+
+        refused(publish(30), 10047, "uploads to the archive have stalled");
+        assertThat(state("bytes")).isEqualTo(20_000);
+        assertThat(error(node.publish("S", "refused without waiting"))).isEqualTo(10047);
+
+        node.objects.heal();
+        node.runWithCheckpoints(40);
+        assertThat(publish(30).path("seq").asInt()).isEqualTo(50);
+    }
+
+    @Test
+    void waitingPublishesKeepTheirOrderWhenTheAllowanceIsRemoved() {
+        start(plan(100_000, -1), TEN_MESSAGES);
+        node.objects.fail();
+        publish(20);
+        TestingNode.Inbox early = send(3);
+        assertThat(early.messages).isEmpty();
+
+        update("\"metadata\":{}");
+
+        assertThat(publish(1).path("seq").asInt()).isEqualTo(24);
+        assertThat(early.messages).hasSize(3);
+    }
+
+    @Test
+    void aLargeStreamThatOptsInGoesOnTakingMessages() {
+        start(plan(-1, -1), "");
+        node.objects.fail();
+        publish(100);
+        update(TEN_MESSAGES);
+
+        assertThat(error(publish(30))).isEqualTo(10047);
+        assertThat(state("messages")).isEqualTo(110);
+    }
+
+    @Test
+    void uploadsStopAtTheAccountsLimitUntilMessagesAreDeleted() {
+        start(plan(-1, 30_000), TEN_MESSAGES);
+
+        refused(publish(100), 10047, "archive_bytes limit is reached");
+        assertThat(state("archived_bytes")).isBetween(30_000L, 50_000L);
+
+        node.api("STREAM.PURGE.S", "");
+        assertThat(error(publish(40))).isZero();
+    }
+
+    @Test
+    void aRestoreNeedsStorageOnlyForWhatTheArchiveCannotTake() {
+        start(plan(20_000, 100_000), TEN_MESSAGES);
+        StreamLeader stream = node.stream("S");
+
+        Resources.checkRestore(stream.account(), stream.machine().config(), 120_000);
+        assertThatThrownBy(() -> Resources.checkRestore(stream.account(), stream.machine().config(), 120_001))
+                .isInstanceOf(JsException.class);
+    }
+}
