@@ -10,9 +10,11 @@ import io.quarkus.test.junit.QuarkusTest;
 import jakarta.inject.Inject;
 import java.math.BigInteger;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -43,7 +45,7 @@ class UsageResourceTest extends BillingTest {
     void defaultsAreThisMonthByDayForAllMeters() {
         JsonNode series = get("").path("series");
 
-        assertThat(series.findValuesAsText("total")).containsExactly("4123", "0", "0", "0", "0", "7");
+        assertThat(series.findValuesAsText("total")).containsExactly("4123", "0", "0", "0", "0", "7", "0");
         assertThat(series.get(0).findValuesAsText("quantity")).containsExactly("4120", "3");
         assertThat(series.get(0).findValuesAsText("estimated")).containsExactly("false", "true");
         assertThat(series.get(5).findValuesAsText("quantity")).containsExactly("7", "1");
@@ -92,10 +94,11 @@ class UsageResourceTest extends BillingTest {
     void refusesMorePointsThanTheBound() {
         org = newOrg();
         Map<Bucket, Usage> hours = new HashMap<>();
+        Set<Meter> fiveMeters = EnumSet.range(Meter.EGRESS_BYTES, Meter.STORAGE_BYTE_SECONDS);
         for (int i = 0; i < UsageResource.MAX_POINTS / 5; i++) {
             hours.put(
                     new Bucket(org.id(), "acct_" + i / 500, org.projectId(), start.plus(i % 500, HOURS)),
-                    Usage.from(meter -> meter.additive() ? BigInteger.ONE : BigInteger.ZERO, false));
+                    Usage.from(meter -> fiveMeters.contains(meter) ? BigInteger.ONE : BigInteger.ZERO, false));
         }
         add(hours);
         String query = "?granularity=hour&group_by=account";

@@ -168,6 +168,32 @@ class ArchiveLimitsTest {
     }
 
     @Test
+    void aClusterArchivesOnceUpgradedAndEveryNodeCountsTheBytesOnce() {
+        TestingMembers cluster = new TestingMembers(1, 3, 3, "");
+        cluster.nodes.version("n3", 4);
+        cluster.awaitGroups(3);
+        cluster.limit(plan(100_000, 1_000_000));
+        String settings = "\"max_bytes\":1000000000000000,\"metadata\":{\"penstock.local_bytes\":\"1KiB\"}";
+        refused(cluster.create("S", 3, settings), 10052, "every server of the cluster is upgraded");
+
+        cluster.crash("n3", false);
+        cluster.nodes.version("n3", 5);
+        cluster.restart("n3");
+        cluster.nodes.run(20 * SECOND);
+        assertThat(error(cluster.create("S", 3, settings))).isZero();
+        for (int i = 0; i < 40; i++) {
+            assertThat(cluster.store("S.a")).isZero();
+        }
+        cluster.nodes.run(5 * SECOND);
+
+        long archived = cluster.info("S").at("/state/archived_bytes").asLong();
+        assertThat(cluster.api("INFO", "").path("archived_bytes").asLong()).isPositive().isEqualTo(archived);
+        assertThat(cluster.members.values())
+                .map(member -> Resources.archiveRoom(member.host.hosts().control().account("A").context()))
+                .containsOnly(1_000_000 - archived);
+    }
+
+    @Test
     void aRestoreNeedsStorageOnlyForWhatTheArchiveCannotTake() {
         start(plan(20_000, 100_000), TEN_MESSAGES);
         StreamLeader stream = node.stream("S");

@@ -86,7 +86,7 @@ final class ContentsScan {
         }
 
         void add(StreamMachine stream) {
-            if (group.streams().get(stream.id()) != stream) {
+            if (group.streams().get(stream.id()) != stream || stream.archive().isTombstone()) {
                 return;
             }
             StreamState state = stream.store().state();
