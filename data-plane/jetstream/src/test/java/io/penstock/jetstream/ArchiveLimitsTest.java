@@ -172,7 +172,6 @@ class ArchiveLimitsTest {
         TestingMembers cluster = new TestingMembers(1, 3, 3, "");
         cluster.nodes.version("n3", 4);
         cluster.awaitGroups(3);
-        cluster.limit(plan(100_000, 1_000_000));
         String settings = "\"max_bytes\":1000000000000000,\"metadata\":{\"penstock.local_bytes\":\"1KiB\"}";
         refused(cluster.create("S", 3, settings), 10052, "every server of the cluster is upgraded");
 
@@ -180,6 +179,7 @@ class ArchiveLimitsTest {
         cluster.nodes.version("n3", 5);
         cluster.restart("n3");
         cluster.nodes.run(20 * SECOND);
+        cluster.limit(plan(100_000, 1_000_000));
         assertThat(error(cluster.create("S", 3, settings))).isZero();
         for (int i = 0; i < 40; i++) {
             assertThat(cluster.store("S.a")).isZero();
@@ -191,6 +191,19 @@ class ArchiveLimitsTest {
         assertThat(cluster.members.values())
                 .map(member -> Resources.archiveRoom(member.host.hosts().control().account("A").context()))
                 .containsOnly(1_000_000 - archived);
+    }
+
+    @Test
+    void archivedBytesCountOverAllRegions() {
+        TestingRegions regions = new TestingRegions("east", "west");
+        regions.limit(plan(-1, 1_000));
+        regions.get(1).a.stream("W", "");
+        regions.get(1).hosts.accounts().get("A").ledger().addArchived(700);
+        regions.run(5 * SECOND);
+
+        TestingRegions.Region east = regions.get(0);
+        assertThat(east.a.ok("INFO", "").path("archived_bytes").asLong()).isEqualTo(700);
+        assertThat(Resources.archiveRoom(east.hosts.control().account("A").context())).isEqualTo(300);
     }
 
     @Test
