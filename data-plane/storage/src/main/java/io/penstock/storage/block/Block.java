@@ -109,7 +109,7 @@ public abstract class Block {
         liveBytes += size;
     }
 
-    private boolean hasGaps() {
+    protected final boolean hasGaps() {
         return last - base + 1 != count;
     }
 

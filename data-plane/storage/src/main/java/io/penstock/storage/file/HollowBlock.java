@@ -45,11 +45,23 @@ final class HollowBlock extends FileBlock {
 
     /** Null when the message is cached or not held. */
     Runnable prefetch(long sequence) {
+        if (hasGaps() && loadedIndex() == null) {
+            // Only the index tells whether the message is held. The caller's second prefetch goes to the archive.
+            return this::prefetchIndex;
+        }
         try {
             return liveOrdinal(sequence) < 0 ? null : store.archived.prefetch(sequence);
         } catch (StorageException e) {
             // The load meets the same error, and reports it.
             return null;
+        }
+    }
+
+    private void prefetchIndex() {
+        try {
+            prefetchedIndex = readIndex();
+        } catch (IOException e) {
+            // The load meets the same error, and reports it.
         }
     }
 
