@@ -6,6 +6,8 @@ import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Refuses archive settings that cannot be read, or that the stream, its account or the cluster cannot have. */
 final class ArchiveChecks {
@@ -13,6 +15,9 @@ final class ArchiveChecks {
 
     /** @param before the stream's configuration so far, null for a new one */
     static void check(HostedAccount account, StreamConfig config, StreamConfig before) {
+        if (before != null && keepsIgnoredValues(config, before)) {
+            return;
+        }
         ArchivePolicy policy;
         try {
             policy = ArchivePolicy.parse(config.metadata());
@@ -30,6 +35,14 @@ final class ArchiveChecks {
         if (before == null || !ArchivePolicy.of(before).enabled()) {
             checkAvailable(account, policy);
         }
+    }
+
+    /** Earlier releases stored any metadata, and such streams must stay editable. */
+    private static boolean keepsIgnoredValues(StreamConfig config, StreamConfig before) {
+        return !ArchivePolicy.of(before).enabled()
+                && !ArchivePolicy.of(config).enabled()
+                && Stream.of(ArchivePolicy.AFTER_KEY, ArchivePolicy.LOCAL_BYTES_KEY)
+                        .allMatch(key -> Objects.equals(config.metadata().get(key), before.metadata().get(key)));
     }
 
     private static void checkAvailable(HostedAccount account, ArchivePolicy policy) {
