@@ -28,6 +28,7 @@ import org.slf4j.LoggerFactory;
 final class Importer implements LeaderTask {
     private static final Logger LOG = LoggerFactory.getLogger(Importer.class);
     private static final long PAUSE = 250_000_000L;
+    private static final long UPLOAD_PAUSE = 20_000_000L;
     private static final long REMINDER = 1_000_000_000L;
 
     private enum State implements Lifecycle.State<State> {
@@ -121,8 +122,11 @@ final class Importer implements LeaderTask {
         ReadAhead fetched = ahead;
         ahead = null;
         // Publishers wait for a fenced stream, so its last pages are not held back.
-        if (life.is(State.COPYING) && (group.room().full() || group.room().behind() || UploadPace.mustWait(group, stream))) {
+        if (life.is(State.COPYING) && (group.room().full() || group.room().behind())) {
             later(PAUSE);
+        } else if (life.is(State.COPYING) && UploadPace.mustWait(group, stream)) {
+            ahead = fetched;
+            later(UPLOAD_PAUSE);
         } else {
             await(
                     fetched != null && fetched.after == sequence ? fetched.answer : fetch(sequence),
