@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
@@ -114,6 +115,19 @@ class ObjectArchiveTest {
             assertThat(new String(objects.contents.get(object.name()), StandardCharsets.ISO_8859_1))
                     .doesNotContain("secret");
         }
+    }
+
+    @Test
+    void readsAnObjectOfTheFirstFormat() {
+        byte[] key = Base64.getDecoder().decode("c9Uau9icuBlvDvtokvlNaPzMLDXwuEYJ5fEsVd2Fq6g=");
+        byte[] stored = Base64.getMimeDecoder().decode("""
+                jQAAAMg0PdinEl7bJhzbWufhDHqNR14I6ylciHdsqIGphNtgz/2JDz4F1WkrL9eqX9uC8RElXzL4KXUaXQpSgJ81SVQ4cE2E
+                MY3c4ntttYVwd6hmuaP3227zQAAAAG3bCnZkMNQ5G+s43btom1kEggf2yMtp2Lm0mQp10l9FAj+AucvP3og9f70f3Yh+SA==
+                """);
+        objects.contents.put("a/1", stored);
+        written.add(new ArchivedObject(1, 3, "a/1", key, stored.length, 52));
+
+        assertSame(get("A", 2), message(2, 200));
     }
 
     @Test
