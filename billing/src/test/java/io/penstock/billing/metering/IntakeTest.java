@@ -82,7 +82,7 @@ class IntakeTest extends IntakeTestBase {
         BigInteger huge = BigInteger.TEN.pow(23);
         ingest(report(0, 5, 7));
         for (int i = 1; i <= 3; i++) {
-            ingest(new String(report(5 * i, 5 * i + 5, 7), UTF_8)
+            ingest(new String(report(5L * i, 5L * i + 5, 7), UTF_8)
                     .replace(":7000,", ":7000,\"archive_byte_seconds\":" + huge.shiftLeft(i) + ",")
                     .getBytes(UTF_8));
         }
