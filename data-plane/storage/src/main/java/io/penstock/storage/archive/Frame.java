@@ -1,12 +1,15 @@
 package io.penstock.storage.archive;
 
+import io.penstock.storage.NotCachedException;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.segment.RecordFormat;
 
-/** The decoded records of one frame. Immutable. */
+/** The decoded records of one frame. Thread-safe. */
 final class Frame {
-    private final byte[] records;
     private final int[] positions;
+
+    /** Null once the frame is retired. */
+    private byte[] records;
 
     Frame(byte[] records, int count) {
         this.records = records;
@@ -16,8 +19,18 @@ final class Frame {
         }
     }
 
+    /** Hands the buffer to another frame. A reader that still holds this one gets a cache miss. */
+    synchronized byte[] retire() {
+        byte[] buffer = records;
+        records = null;
+        return buffer;
+    }
+
     /** The first message at or after the sequence, or null. */
-    StoredMessage ceiling(long sequence) {
+    synchronized StoredMessage ceiling(long sequence) {
+        if (records == null) {
+            throw new NotCachedException(sequence);
+        }
         int low = 0;
         int high = positions.length;
         while (low < high) {

@@ -37,6 +37,7 @@ final class FrameCache {
         private final Key key;
         private final long last;
         private final long bytes;
+        private final boolean standardBuffer;
         private final CompletableFuture<Object> content = new CompletableFuture<>();
 
         /** Weak, because a reader whose loop has stopped never unpins. */
@@ -45,7 +46,11 @@ final class FrameCache {
         /** Set by read-ahead, to hear when its reader gets here. */
         volatile ReadAhead.Mark mark;
 
-        private Entry(String account, Key key, long last, long bytes) {
+        /** An evicted frame's buffer, or null. Without reuse, a replay would pass all its bytes through the old generation. */
+        byte[] spare;
+
+        private Entry(String account, Key key, long last, long bytes, boolean standardBuffer) {
+            this.standardBuffer = standardBuffer;
             this.account = account;
             this.key = key;
             this.last = last;
@@ -53,15 +58,15 @@ final class FrameCache {
         }
 
         static Entry ofTable(String account, ArchivedObject object) {
-            return new Entry(account, new Key(object.name(), TABLE), TABLE, object.tableBytes());
+            return new Entry(account, new Key(object.name(), TABLE), TABLE, object.tableBytes(), false);
         }
 
         static Entry ofFrame(String account, FrameTable table, int frame) {
             Key key = new Key(table.object.name(), table.first(frame));
-            return new Entry(account, key, table.last(frame), table.heapBytes(frame));
+            return new Entry(account, key, table.last(frame), table.heapBytes(frame), table.bufferBytes(frame) == ObjectFormat.FRAME_BYTES);
         }
 
-        /** Only for an entry from {@link FrameCache#ready}. */
+        /** Only for a fetched frame. */
         Frame frame() {
             return (Frame) content.resultNow();
         }
@@ -127,7 +132,7 @@ final class FrameCache {
      */
     synchronized Entry acquire(Entry wanted, Object pin) throws InterruptedException {
         while (!entries.containsKey(wanted.key)) {
-            if (makeRoom(wanted.bytes) || used < budget) {
+            if (makeRoom(wanted) || used < budget) {
                 add(wanted);
             } else if (fetching > 0) {
                 wait();
@@ -148,7 +153,7 @@ final class FrameCache {
         if (existing != null) {
             return touch(existing);
         }
-        if (fetching + wanted.bytes > budget / 2 || !makeRoom(wanted.bytes)) {
+        if (fetching + wanted.bytes > budget / 2 || !makeRoom(wanted)) {
             return null;
         }
         add(wanted);
@@ -213,14 +218,17 @@ final class FrameCache {
         }
     }
 
-    private boolean makeRoom(long bytes) {
-        while (used + bytes > budget) {
+    private boolean makeRoom(Entry wanted) {
+        while (used + wanted.bytes > budget) {
             Entry victim = victim();
             if (victim == null) {
                 return false;
             }
             entries.remove(victim.key);
             free(victim);
+            if (wanted.standardBuffer && victim.standardBuffer) {
+                wanted.spare = victim.frame().retire();
+            }
         }
         return true;
     }

@@ -26,7 +26,8 @@ record FrameFetcher(ObjectStore objects, FrameCache cache) {
         try (InputStream in = table.open(objects, first, first + reserved.size())) {
             ObjectFormat format = new ObjectFormat(table.object.key(), table.offset(first));
             for (int i = 0; i < reserved.size(); i++) {
-                cache.complete(reserved.get(i), table.read(format, in, first + i));
+                FrameCache.Entry entry = reserved.get(i);
+                cache.complete(entry, table.read(format, in, first + i, entry.spare));
             }
         } catch (IOException | RuntimeException e) {
             reserved.forEach(entry -> cache.fail(entry, e));

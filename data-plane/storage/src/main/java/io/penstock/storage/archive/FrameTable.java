@@ -91,8 +91,10 @@ final class FrameTable {
         return frame < frames() ? Bytes.getLong(bytes, at(frame) + 8) : object.size() - object.tableBytes();
     }
 
-    private int plainBytes(int frame) {
-        return Bytes.getInt(bytes, at(frame) + 16);
+    /** Frames that are over half full get buffers of one size, so that the cache can reuse them. */
+    int bufferBytes(int frame) {
+        int plain = Bytes.getInt(bytes, at(frame) + 16);
+        return plain > ObjectFormat.FRAME_BYTES / 2 ? Math.max(plain, ObjectFormat.FRAME_BYTES) : plain;
     }
 
     private int records(int frame) {
@@ -100,7 +102,7 @@ final class FrameTable {
     }
 
     long heapBytes(int frame) {
-        return plainBytes(frame) + (long) Integer.BYTES * records(frame);
+        return bufferBytes(frame) + (long) Integer.BYTES * records(frame);
     }
 
     /** Requests the frames from {@code from} up to, but excluding, {@code to}. */
@@ -109,9 +111,9 @@ final class FrameTable {
         return length == 0 ? InputStream.nullInputStream() : objects.get(object.name(), offset(from), length);
     }
 
-    /** Decodes the frame at which both {@code format} and {@code in} are positioned. */
-    Frame read(ObjectFormat format, InputStream in, int frame) throws IOException {
-        byte[] plain = new byte[plainBytes(frame)];
+    /** Decodes the frame at which both {@code format} and {@code in} are positioned, into {@code spare} if not null. */
+    Frame read(ObjectFormat format, InputStream in, int frame, byte[] spare) throws IOException {
+        byte[] plain = spare != null ? spare : new byte[bufferBytes(frame)];
         format.read(in, offset(frame + 1), plain);
         return new Frame(plain, records(frame));
     }

@@ -66,7 +66,7 @@ final class ObjectReader implements MessageSource {
             }
             try (InputStream in = table.open(objects, nextFrame, bufferEnd)) {
                 if (bufferEnd == nextFrame + 1) {
-                    return table.read(format, in, nextFrame);
+                    return table.read(format, in, nextFrame, null);
                 }
                 int length = (int) (table.offset(bufferEnd) - start);
                 if (buffer.length < length) {
@@ -75,6 +75,6 @@ final class ObjectReader implements MessageSource {
                 buffered = new ByteArrayInputStream(buffer, 0, in.readNBytes(buffer, 0, length));
             }
         }
-        return table.read(format, buffered, nextFrame);
+        return table.read(format, buffered, nextFrame, null);
     }
 }

@@ -207,6 +207,21 @@ class ObjectArchiveTest {
     }
 
     @Test
+    void aFrameWhoseBufferWasReusedIsAMiss() throws Exception {
+        FrameTable table = FrameTable.fetch(objects, write(1, 8));
+        FrameCache cache = new FrameCache(1);
+        List<Frame> frames = new ArrayList<>();
+        for (int frame = 0; frame < 2; frame++) {
+            FrameCache.Entry entry = cache.acquire(FrameCache.Entry.ofFrame("A" + frame, table, frame), null);
+            new FrameFetcher(objects, cache).frames(table, frame, List.of(entry));
+            frames.add(entry.frame());
+        }
+
+        assertThatThrownBy(() -> frames.getFirst().ceiling(1)).isInstanceOf(NotCachedException.class);
+        assertSame(frames.getLast().ceiling(5), message(5, PAYLOAD));
+    }
+
+    @Test
     void aReplayDoesNotEvictASmallerAccount() throws IOException {
         write(1, 4);
         write(5, 100);
@@ -248,7 +263,7 @@ class ObjectArchiveTest {
                 long first = 1 + 10L * i;
                 readers.add(threads.submit(() -> LongStream.range(first, first + 40).forEach(sequence -> {
                     assertSame(get("A" + first % 3, sequence), message(sequence, PAYLOAD));
-                    assertThat(archive.figures().cacheBytes()).isLessThan(2 * MIB + ObjectFormat.FRAME_BYTES);
+                    assertThat(archive.figures().cacheBytes()).isLessThan(2 * MIB + ObjectFormat.FRAME_BYTES + 1024);
                 })));
             }
             for (Future<?> reader : readers) {
