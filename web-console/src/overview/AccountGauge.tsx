@@ -85,7 +85,12 @@ export function AccountGauge({
       tank={{
         percent,
         title: 'Stored',
-        limits: percent === null ? 'The account sets no limit' : 'Streams and buckets on file',
+        limits:
+          percent === null
+            ? 'The account sets no limit'
+            : account?.usage?.archive_bytes
+              ? 'On file and archived'
+              : 'Streams and buckets on file',
         reading: bytesLike(stored, limit),
         facts: (
           <>

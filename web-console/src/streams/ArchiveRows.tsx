@@ -64,7 +64,7 @@ export function ArchiveRows({
           <Row
             label={`On disk ${split.basis}`}
             value={`about ${bytes(split.local * replicas)}`}
-            note={`of ${bytes((split.local + split.archived) * replicas)} with ${plural(replicas, 'replica')}`}
+            note={`of ${bytes((split.local + split.archived) * replicas)} with ${plural(replicas, 'replica')}, plus the archive's index`}
           />
           <Row
             label={`Archived ${split.basis}`}
