@@ -48,7 +48,7 @@ final class ArchiveCommand implements Callable<Integer> {
     private record Pass(double rate, double cpuMicros, double neighbourMillis) {}
 
     /** A follower's cost at one size of the stream. */
-    private record Restart(long mib, double seconds, double heapMib, double localMib) {}
+    private record Restart(long mib, double seconds, double heapMib, double indexMib) {}
 
     @Mixin
     private Servers servers;
@@ -150,11 +150,11 @@ final class ArchiveCommand implements Callable<Integer> {
         double copiedMib = replace(stream);
         System.out.printf(
                 "at 10 TiB, by a line through both sizes that magnifies their noise %,d times:"
-                        + " start %,.0f s, heap %,.0f MiB, local files %,.0f GiB%n%n",
+                        + " start %,.0f s, heap %,.0f MiB, indexes %,.0f GiB%n%n",
                 TEN_TIB_IN_MIB / (mib - tenth),
                 atTenTib(small, large, Restart::seconds),
                 atTenTib(small, large, Restart::heapMib),
-                atTenTib(small, large, Restart::localMib) / 1024);
+                atTenTib(small, large, Restart::indexMib) / 1024);
         compare("publishing", publishing, localPublishing, 0.9);
         compare("replay", replay, localReplay, 0.7);
         atMost("slowest of %d seeks by time (median %.0f), ms".formatted(SEEKS, seeks.at(0.5)), seeks.at(1), 300);
@@ -212,7 +212,9 @@ final class ArchiveCommand implements Callable<Integer> {
     private Restart restart(long sizeMib) throws Exception {
         neighbour.suspend();
         Period.elapse(PAST_A_CHECKPOINT);
-        double localMib = info().at("/state/local_bytes").asDouble() / (1 << 20);
+        JsonNode state = info().path("state");
+        long tail = state.path("bytes").asLong() - state.path("archived_bytes").asLong();
+        double indexMib = (state.path("local_bytes").asDouble() - tail) / (1 << 20);
         double leaderHeapMib = Footprint.heapKib(leader()) / 1024.0;
         Node node = follower();
         node.stop(false);
@@ -220,10 +222,10 @@ final class ArchiveCommand implements Callable<Integer> {
         long readMib = Proc.readChars(node.pid()) >> 20;
         double heapMib = Footprint.heapKib(node) / 1024.0;
         System.out.printf(
-                "at %,d MiB: %,.0f MiB local, the leader's heap %.1f MiB; a restarted follower is current after %.1f s,"
+                "at %,d MiB: %,.1f MiB of indexes, the leader's heap %.1f MiB; a restarted follower is current after %.1f s,"
                         + " has read %,d MiB and has a heap of %.1f MiB%n",
-                sizeMib, localMib, leaderHeapMib, seconds, readMib, heapMib);
-        return new Restart(sizeMib, seconds, heapMib, localMib);
+                sizeMib, indexMib, leaderHeapMib, seconds, readMib, heapMib);
+        return new Restart(sizeMib, seconds, heapMib, indexMib);
     }
 
     /** Returns the MiB that a node with an empty disk writes to become current. It must then serve old messages. */
