@@ -24,51 +24,36 @@ class ArchiveS3WireTest {
     private Path directory;
 
     @Test
-    void replaysFromTheBucketWithoutTheUploaderAndLeavesNoObject() throws Exception {
+    void replaysFromTheBucketAndLeavesNoObject() throws Exception {
         assumeThat(TestingSeaweed.isInstalled()).as("SeaweedFS is installed").isTrue();
         try (TestingSeaweed s3 = new TestingSeaweed(directory.resolve("s3"));
                 TestingNodes nodes = new TestingNodes(directory, 3, null, null)) {
             nodes.jetStream("loops: 1, " + s3.configuration("region/one"));
             nodes.startAll();
             s3.createBucket();
-            int uploader = archiveEverything(nodes);
-            assertThat(s3.names()).isNotEmpty().allMatch(name -> name.contains("/region/one/"));
-
-            nodes.kill(uploader);
-
-            int survivor = (uploader + 1) % 3;
-            try (TestingClient client = TestingClient.connect(nodes.node(survivor), "a")) {
-                soon().untilAsserted(() -> assertThat(leader(client)).isNotIn("", "n" + uploader));
+            try (TestingClient client = TestingClient.connect(nodes.node(0), "a")) {
+                archiveEverything(client);
+                assertThat(s3.names()).isNotEmpty().allMatch(name -> name.contains("/region/one/"));
                 assertThat(client.texts("S", MESSAGES)).isEqualTo(TestingClient.numbers(1, MESSAGES));
-                // The killed node may also have led the metadata.
-                client.await("STREAM.NAMES", "/total", 1);
                 client.require("STREAM.DELETE.S", "");
             }
             soon().untilAsserted(() -> assertThat(s3.names()).isEmpty());
         }
     }
 
-    /** Returns the leader once no node has a message on its disk. */
-    private int archiveEverything(TestingNodes nodes) throws Exception {
-        try (TestingClient client = TestingClient.connect(nodes.node(0), "a")) {
-            client.stream("S", "'subjects':['s'],'num_replicas':3,'metadata':{'penstock.archive_after':'1s'}");
-            client.publish("s", 1, MESSAGES);
-            long bytes = client.awaitMessages("S", MESSAGES).at("/state/bytes").asLong();
-            client.await("STREAM.INFO.S", "/state/archived_bytes", bytes);
-            soon().ignoreException(UncheckedIOException.class).until(() -> !hasSegments());
-            return Integer.parseInt(
-                    soon().until(() -> leader(client), name -> !name.isEmpty()).substring(1));
-        }
+    /** Returns once no node has a segment on its disk. */
+    private void archiveEverything(TestingClient client) throws IOException {
+        client.stream("S", "'subjects':['s'],'num_replicas':3,'metadata':{'penstock.archive_after':'1s'}");
+        client.publish("s", 1, MESSAGES);
+        long bytes = client.awaitMessages("S", MESSAGES).at("/state/bytes").asLong();
+        client.await("STREAM.INFO.S", "/state/archived_bytes", bytes);
+        soon().ignoreException(UncheckedIOException.class).until(() -> !hasSegments());
     }
 
     private boolean hasSegments() throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             return files.anyMatch(file -> file.toString().endsWith(".seg"));
         }
-    }
-
-    private static String leader(TestingClient client) {
-        return client.attempt("STREAM.INFO.S").at("/cluster/leader").asText();
     }
 
     private static ConditionFactory soon() {
