@@ -38,7 +38,8 @@ class ArchiveTest extends PlanTest {
         assertThat(shown.path("archive_after").asText()).isEqualTo("168h");
         assertThat(shown.path("metadata").fieldNames()).toIterable().containsExactly("penstock.local_bytes");
 
-        shown = succeeded(patch(tenant, "{'metadata': null, 'local_bytes': 1024}")).body();
+        shown = succeeded(patch(tenant, "{'metadata': null, 'local_bytes': 1024}"))
+                .body();
         assertThat(shown.path("archive_after").asText()).isEqualTo("168h");
         shown = succeeded(patch(tenant, "{'archive_after': null}")).body();
         assertThat(shown.has("archive_after")).isFalse();

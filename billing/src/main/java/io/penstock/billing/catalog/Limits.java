@@ -13,7 +13,15 @@ public final class Limits {
 
     /** Shared by all accounts of an organisation. */
     public static final List<String> POOLED = List.of(
-            "accounts", "projects", "members", "connections", "storage_bytes", "memory_bytes", "streams", "consumers", ARCHIVE);
+            "accounts",
+            "projects",
+            "members",
+            "connections",
+            "storage_bytes",
+            "memory_bytes",
+            "streams",
+            "consumers",
+            ARCHIVE);
 
     /** The most that one account may have. */
     public static final List<String> CEILINGS =

@@ -124,8 +124,7 @@ final class Scalars {
             return BigDecimal.valueOf(count(value));
         }
         Measure measure = unambiguous(value);
-        String unit =
-                meter.stored() ? measure.unit().replaceFirst("(?i)[ -]months?$", "") : measure.unit();
+        String unit = meter.stored() ? measure.unit().replaceFirst("(?i)[ -]months?$", "") : measure.unit();
         return bytes(value, measure.number(), unit).movePointLeft(9);
     }
 

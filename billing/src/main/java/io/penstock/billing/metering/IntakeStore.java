@@ -109,7 +109,8 @@ class IntakeStore {
     void carrySkipped(List<DeltaRule.Delta> skipped) {
         if (!skipped.isEmpty()) {
             sql.update(
-                    UsageRetention.carry("unnest(?::text[], ?::numeric[], ?::numeric[], ?::numeric[]) s (owner, egress, storage, archive)"),
+                    UsageRetention.carry(
+                            "unnest(?::text[], ?::numeric[], ?::numeric[], ?::numeric[]) s (owner, egress, storage, archive)"),
                     new Arguments<>(skipped)
                             .column(DeltaRule.Delta::publicKey)
                             .column(delta -> delta.usage().egressBytes().negate())

@@ -60,7 +60,8 @@ public class UsageRetention {
                                 where n.public_key = t.public_key and n.valid_from > t.valid_from and n.valid_from < ?)
                         """), firstKept);
         transactions.worker(
-                () -> sql.update("delete from usage_carry where egress_bytes = 0 and storage_byte_seconds = 0 and archive_byte_seconds = 0"));
+                () -> sql.update(
+                        "delete from usage_carry where egress_bytes = 0 and storage_byte_seconds = 0 and archive_byte_seconds = 0"));
     }
 
     /** A statement that adds the rows {@code (owner, egress, storage, archive)} of {@code source} to the carry. */

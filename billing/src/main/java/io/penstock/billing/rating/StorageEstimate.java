@@ -31,7 +31,8 @@ public record StorageEstimate(
     public static StorageEstimate of(PlanVersion plan, String currency, long bytes, Long archiveBytes) {
         Archive archive = archiveBytes == null
                 ? null
-                : estimate(plan.meters().get(PricedMeter.ARCHIVE), currency, archiveBytes, null).asArchive();
+                : estimate(plan.meters().get(PricedMeter.ARCHIVE), currency, archiveBytes, null)
+                        .asArchive();
         return estimate(plan.meters().get(PricedMeter.STORAGE), currency, bytes, archive);
     }
 

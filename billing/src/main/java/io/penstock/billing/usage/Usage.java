@@ -89,11 +89,27 @@ public record Usage(
     }
 
     public Usage withConnections(long number) {
-        return new Usage(egressBytes, ingressBytes, messagesOut, messagesIn, storageByteSeconds, archiveByteSeconds, number, estimated);
+        return new Usage(
+                egressBytes,
+                ingressBytes,
+                messagesOut,
+                messagesIn,
+                storageByteSeconds,
+                archiveByteSeconds,
+                number,
+                estimated);
     }
 
     public Usage withEstimated(boolean flag) {
-        return new Usage(egressBytes, ingressBytes, messagesOut, messagesIn, storageByteSeconds, archiveByteSeconds, connections, flag);
+        return new Usage(
+                egressBytes,
+                ingressBytes,
+                messagesOut,
+                messagesIn,
+                storageByteSeconds,
+                archiveByteSeconds,
+                connections,
+                flag);
     }
 
     public boolean isEmpty() {

@@ -80,7 +80,8 @@ class CatalogFileTest {
             assertThat(book.version(plan, 2).limits()).containsEntry("archive_bytes", 0L);
             assertThat(book.version(plan, 3).limits().get("archive_bytes")).isPositive();
             Map<String, String> third = book.version(plan, 3).terms("USD");
-            assertThat(third.keySet().removeIf(term -> term.contains("archive"))).isTrue();
+            assertThat(third.keySet().removeIf(term -> term.contains("archive")))
+                    .isTrue();
             assertThat(third).isEqualTo(book.version(plan, 2).terms("USD"));
         }
         assertThat(book.version("unlimited", 1).terms("USD")).doesNotContainKey("limits.archive_bytes");

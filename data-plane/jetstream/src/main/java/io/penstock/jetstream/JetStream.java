@@ -86,7 +86,13 @@ public final class JetStream implements AutoCloseable {
         this.loops = loops;
         Sessions sessions = new Sessions();
         this.hosts = new GroupHosts(
-                loops.all(), options, new Random(), join != null, loops.pool(), loops.remote(), () -> new JsApi(options, sessions));
+                loops.all(),
+                options,
+                new Random(),
+                join != null,
+                loops.pool(),
+                loops.remote(),
+                () -> new JsApi(options, sessions));
         this.storage = new NodeStorage(options, hosts);
         this.copies = join == null ? CopyThrottle.unlimited() : new CopyThrottle(join::copyRate);
         if (join == null) {

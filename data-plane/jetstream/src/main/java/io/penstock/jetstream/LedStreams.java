@@ -40,7 +40,8 @@ final class LedStreams {
             if (counts(stream)) {
                 StreamMachine machine = stream.machine();
                 long archived = machine.archivedBytes();
-                long bytes = (machine.store().bytes() - archived) * machine.config().numReplicas();
+                long bytes =
+                        (machine.store().bytes() - archived) * machine.config().numReplicas();
                 measured.add(new LedStream(stream, stream.account().name(), bytes, archived, now));
             }
         }

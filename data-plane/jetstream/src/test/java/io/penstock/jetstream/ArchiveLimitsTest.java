@@ -102,7 +102,9 @@ class ArchiveLimitsTest {
 
         assertThat(state("bytes")).isEqualTo(150_000);
         JsonNode account = node.api("INFO", "");
-        assertThat(account.path("archived_bytes").asLong()).isEqualTo(state("archived_bytes")).isGreaterThan(130_000);
+        assertThat(account.path("archived_bytes").asLong())
+                .isEqualTo(state("archived_bytes"))
+                .isGreaterThan(130_000);
         assertThat(account.path("storage").asLong()).isEqualTo(state("local_bytes"));
         assertThat(account.path("max_archived_bytes").asLong()).isEqualTo(1_000_000);
         refused(update("\"max_bytes\":500000"), 10047, "lower max_bytes");
@@ -187,9 +189,12 @@ class ArchiveLimitsTest {
         cluster.nodes.run(5 * SECOND);
 
         long archived = cluster.info("S").at("/state/archived_bytes").asLong();
-        assertThat(cluster.api("INFO", "").path("archived_bytes").asLong()).isPositive().isEqualTo(archived);
+        assertThat(cluster.api("INFO", "").path("archived_bytes").asLong())
+                .isPositive()
+                .isEqualTo(archived);
         assertThat(cluster.members.values())
-                .map(member -> Resources.archiveRoom(member.host.hosts().control().account("A").context()))
+                .map(member -> Resources.archiveRoom(
+                        member.host.hosts().control().account("A").context()))
                 .containsOnly(1_000_000 - archived);
     }
 
@@ -203,7 +208,8 @@ class ArchiveLimitsTest {
 
         TestingRegions.Region east = regions.get(0);
         assertThat(east.a.ok("INFO", "").path("archived_bytes").asLong()).isEqualTo(700);
-        assertThat(Resources.archiveRoom(east.hosts.control().account("A").context())).isEqualTo(300);
+        assertThat(Resources.archiveRoom(east.hosts.control().account("A").context()))
+                .isEqualTo(300);
     }
 
     @Test
@@ -212,7 +218,8 @@ class ArchiveLimitsTest {
         StreamLeader stream = node.stream("S");
 
         Resources.checkRestore(stream.account(), stream.machine().config(), 120_000);
-        assertThatThrownBy(() -> Resources.checkRestore(stream.account(), stream.machine().config(), 120_001))
+        assertThatThrownBy(() -> Resources.checkRestore(
+                        stream.account(), stream.machine().config(), 120_001))
                 .isInstanceOf(JsException.class);
     }
 }

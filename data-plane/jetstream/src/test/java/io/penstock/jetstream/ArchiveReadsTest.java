@@ -60,7 +60,8 @@ class ArchiveReadsTest {
     }
 
     private static List<Message> pull(TestingNode on, String consumer, String config) {
-        assertThat(new TestingWorker(on, "S", consumer).put(config).get("error")).isNull();
+        assertThat(new TestingWorker(on, "S", consumer).put(config).get("error"))
+                .isNull();
         return ask(on, "CONSUMER.MSG.NEXT.S." + consumer, "{\"batch\":" + MESSAGES + "}");
     }
 
@@ -76,7 +77,12 @@ class ArchiveReadsTest {
     }
 
     private void emptyCache() {
-        node.stream("S").machine().archive().objects().values().forEach(o -> node.options.archive().evict(o.object()));
+        node.stream("S")
+                .machine()
+                .archive()
+                .objects()
+                .values()
+                .forEach(o -> node.options.archive().evict(o.object()));
     }
 
     /** Compares what a reader gets from each. */
@@ -154,7 +160,9 @@ class ArchiveReadsTest {
         hang();
         node.createConsumer("S", "seek", "\"deliver_policy\":\"by_start_time\",\"opt_start_time\":\"" + midway + "\"");
         List<Message> seek = ask(
-                node, "CONSUMER.MSG.NEXT.S.seek", "{\"batch\":99,\"expires\":60000000000,\"idle_heartbeat\":1000000000}");
+                node,
+                "CONSUMER.MSG.NEXT.S.seek",
+                "{\"batch\":99,\"expires\":60000000000,\"idle_heartbeat\":1000000000}");
         List<List<Message>> gets = IntStream.rangeClosed(1, MESSAGES)
                 .mapToObj(i -> ask(node, "STREAM.MSG.GET.S", "{\"seq\":" + i + "}"))
                 .toList();
@@ -226,7 +234,8 @@ class ArchiveReadsTest {
         archive("");
         hang();
         List<List<Message>> readers = IntStream.rangeClosed(1, 20)
-                .mapToObj(i -> pull(node, "c" + i, "\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":" + 3 * i))
+                .mapToObj(
+                        i -> pull(node, "c" + i, "\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":" + 3 * i))
                 .toList();
         heal();
 
@@ -250,7 +259,8 @@ class ArchiveReadsTest {
         heal();
         node.runWithCheckpoints(6);
         assertThat(node.stream("DEAD").machine().store().prefetch(1)).isInstanceOf(RemoteRead.class);
-        assertThat(worker.api("REDRIVE", "{\"all\":true}").path("matched").asInt()).isEqualTo(MESSAGES);
+        assertThat(worker.api("REDRIVE", "{\"all\":true}").path("matched").asInt())
+                .isEqualTo(MESSAGES);
         node.loop.advance(SECOND);
         assertThat(numbers(worker.fetch(99))).isEqualTo(range(1, MESSAGES));
     }
@@ -259,7 +269,15 @@ class ArchiveReadsTest {
     void aScheduleSamplesAMessageThatWasArchivedEarlier() {
         archive("");
         node.api("STREAM.UPDATE.S", "{\"name\":\"S\",\"allow_msg_schedules\":true," + CONFIG + "}");
-        node.publish("s.plan", "", "Nats-Schedule", "@every 1s", "Nats-Schedule-Target", "s.copy", "Nats-Schedule-Source", "s.1.1");
+        node.publish(
+                "s.plan",
+                "",
+                "Nats-Schedule",
+                "@every 1s",
+                "Nats-Schedule-Target",
+                "s.copy",
+                "Nats-Schedule-Source",
+                "s.1.1");
         node.loop.advance(4 * SECOND);
 
         assertThat(numbers(ask(node, "DIRECT.GET.S.s.copy", ""))).containsExactly("19");
@@ -270,7 +288,10 @@ class ArchiveReadsTest {
         TestingNodes nodes = new TestingNodes(11);
         nodes.create("S", CONFIG + ",\"metadata\":{\"penstock.local_bytes\":\"200KiB\"}");
         for (int i = 1; i <= 24; i++) {
-            assertThat(nodes.publish("s.a", i + FILLER.repeat(8), "id" + i).path("seq").asInt()).isEqualTo(i);
+            assertThat(nodes.publish("s.a", i + FILLER.repeat(8), "id" + i)
+                            .path("seq")
+                            .asInt())
+                    .isEqualTo(i);
         }
         nodes.runWithCheckpoints(5);
         nodes.objects.fail(Operation.PUT);

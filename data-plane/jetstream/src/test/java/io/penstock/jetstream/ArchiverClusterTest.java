@@ -37,7 +37,10 @@ class ArchiverClusterTest {
     private void publish(int messages) {
         for (int i = 0; i < messages; i++) {
             published++;
-            assertThat(nodes.publish("s", payload(published), "id" + published).path("seq").asInt()).isEqualTo(published);
+            assertThat(nodes.publish("s", payload(published), "id" + published)
+                            .path("seq")
+                            .asInt())
+                    .isEqualTo(published);
         }
     }
 
@@ -67,7 +70,8 @@ class ArchiverClusterTest {
             assertThat(objectNames(replica)).containsExactlyInAnyOrderElementsOf(nodes.objects.names());
             assertThat(readable(replica)).hasSize(messages);
         }
-        assertThat(nodes.nodes.values()).allMatch(node -> node.hosts.repairCounts().diverged() == 0);
+        assertThat(nodes.nodes.values())
+                .allMatch(node -> node.hosts.repairCounts().diverged() == 0);
     }
 
     @Test
@@ -99,7 +103,8 @@ class ArchiverClusterTest {
         create();
         nodes.cluster.run(10 * SECOND);
         assertThat(archived()).isZero();
-        assertThat(nodes.leader().hosts.archiveJobs().figures().failingStreams()).isOne();
+        assertThat(nodes.leader().hosts.archiveJobs().figures().failingStreams())
+                .isOne();
         nodes.crash(wrong, false);
         nodes.cluster.run(20 * SECOND);
         assertThat(archived()).isEqualTo(25);
@@ -141,9 +146,18 @@ class ArchiverClusterTest {
         create();
         nodes.cluster.run(6 * SECOND);
         StreamMachine source = nodes.stream("S").machine();
-        GroupContext target = nodes.nodes.get(nodes.cluster.leader(TestingNodes.OTHER)).groups.get(1).engine.context();
+        GroupContext target = nodes.nodes
+                .get(nodes.cluster.leader(TestingNodes.OTHER))
+                .groups
+                .get(1)
+                .engine
+                .context();
         ByteWriter creation = new ByteWriter(64).text("A").block(JetStreamJson.write(source.config()));
-        target.propose(RecordType.STREAM_CREATE, 0, creation.varint(0).varint(0).varint(1).bool(true).toBytes(), Waiter.NOBODY);
+        target.propose(
+                RecordType.STREAM_CREATE,
+                0,
+                creation.varint(0).varint(0).varint(1).bool(true).toBytes(),
+                Waiter.NOBODY);
         nodes.cluster.run(SECOND);
         StreamMachine copy = target.streams().all().iterator().next();
         ByteWriter messages = new ByteWriter(64);

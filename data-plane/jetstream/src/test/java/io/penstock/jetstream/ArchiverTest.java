@@ -33,14 +33,18 @@ class ArchiverTest {
     private final ArrayDeque<Runnable> delayed = new ArrayDeque<>();
 
     private void create(String settings, int messages) {
-        assertThat(node.createStream("S", json("'subjects':['s.*']," + settings)).get("error")).isNull();
+        assertThat(node.createStream("S", json("'subjects':['s.*']," + settings))
+                        .get("error"))
+                .isNull();
         publish(messages);
     }
 
     private void publish(int messages) {
         for (int i = 0; i < messages; i++) {
             long sequence = stream().store().state().lastSequence() + 1;
-            assertThat(node.publish(sequence % 4 == 1 ? "s.rare" : "s.common", payload(sequence)).path("seq").asLong())
+            assertThat(node.publish(sequence % 4 == 1 ? "s.rare" : "s.common", payload(sequence))
+                            .path("seq")
+                            .asLong())
                     .isEqualTo(sequence);
         }
     }
@@ -82,7 +86,8 @@ class ArchiverTest {
     private void assertNothingRemains() {
         node.runWithCheckpoints(80);
         assertThat(node.objects.names()).isEmpty();
-        assertThat(node.groups()).allSatisfy(group -> assertThat(group.streams().all()).isEmpty());
+        assertThat(node.groups())
+                .allSatisfy(group -> assertThat(group.streams().all()).isEmpty());
     }
 
     private ArchiverFigures figures() {
@@ -329,7 +334,9 @@ class ArchiverTest {
             delayed.clear();
             node.crash();
             assertSettlesWith(messages);
-            assertThat(inObjects(stream(), node.objects)).as("after step %d", done).hasSize(messages);
+            assertThat(inObjects(stream(), node.objects))
+                    .as("after step %d", done)
+                    .hasSize(messages);
         }
     }
 
@@ -350,10 +357,12 @@ class ArchiverTest {
         publish(5);
         String name = objectNames(stream()).getFirst();
         String body = "{'object':'" + name + "'}";
-        assertThat(system("ARCHIVE.LOSE", body).at("/error/description").asText()).contains("exists");
+        assertThat(system("ARCHIVE.LOSE", body).at("/error/description").asText())
+                .contains("exists");
         node.objects.contents.remove(name);
         node.objects.fail();
-        assertThat(system("ARCHIVE.LOSE", body).at("/error/description").asText()).contains("cannot be listed");
+        assertThat(system("ARCHIVE.LOSE", body).at("/error/description").asText())
+                .contains("cannot be listed");
         node.objects.heal();
         node.request("$JS.API.ARCHIVE.LOSE", json(body));
         node.runWithCheckpoints(80);

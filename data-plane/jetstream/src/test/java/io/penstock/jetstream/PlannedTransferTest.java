@@ -31,7 +31,9 @@ class PlannedTransferTest {
                 {"stream_name":"S","config":{"durable_name":"c","ack_policy":"explicit"}}""");
         cluster.nodes.run(2 * SECOND);
         first = leader();
-        client = cluster.members.get(cluster.info("S").at("/cluster/replicas/0/name").asText()).traffic;
+        client = cluster.members.get(
+                        cluster.info("S").at("/cluster/replicas/0/name").asText())
+                .traffic;
     }
 
     private String leader() {
@@ -79,7 +81,11 @@ class PlannedTransferTest {
 
         assertThat(leader()).isNotEqualTo(first);
         for (int i = 0; i < 200; i++) {
-            assertThat(published.get(i)).extracting(Message::payload).singleElement().asString().contains(":" + (i + 1) + "}");
+            assertThat(published.get(i))
+                    .extracting(Message::payload)
+                    .singleElement()
+                    .asString()
+                    .contains(":" + (i + 1) + "}");
             assertThat(pulled.get(i)).extracting(Message::payload).containsExactly("m" + i);
             assertThat(acked.get(i)).extracting(Message::status).containsExactly("");
         }

@@ -46,7 +46,14 @@ final class TestingLoops {
     /** Hosts on these loops. Background work runs as a task of its own. */
     GroupHosts hosts(JetStreamOptions options, long seed, boolean clustered) {
         Sessions sessions = new Sessions();
-        return new GroupHosts(loops, options, new Random(seed), clustered, base, task -> remote.execute(task), () -> new JsApi(options, sessions));
+        return new GroupHosts(
+                loops,
+                options,
+                new Random(seed),
+                clustered,
+                base,
+                task -> remote.execute(task),
+                () -> new JsApi(options, sessions));
     }
 
     /** A loop runs nothing for so long, as if one task took that time. The control loop has index 0. */

@@ -176,8 +176,11 @@ final class TestingMembers {
         }
 
         private HostedGroup create(String name, String logName, List<String> voters) {
-            StoreDirectory stores =
-                    StoreDirectory.open(disks.get(member.name), Path.of("/groups/" + name), SMALL.withArchive(host.options().archive()), metrics);
+            StoreDirectory stores = StoreDirectory.open(
+                    disks.get(member.name),
+                    Path.of("/groups/" + name),
+                    SMALL.withArchive(host.options().archive()),
+                    metrics);
             GroupSnapshots snapshots = new GroupSnapshots(stores.transfer(), CopyThrottle.unlimited());
             stores.chunkManifestsWhen(host::mayChunkManifests);
             RaftGroup log = member.raft.open(logName, host.loop(), voters, snapshots);

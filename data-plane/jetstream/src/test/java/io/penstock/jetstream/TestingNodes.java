@@ -28,8 +28,8 @@ import io.penstock.storage.archive.TestingObjects;
 import io.penstock.storage.disk.TestingDisk;
 import io.penstock.storage.store.CopyThrottle;
 import io.penstock.storage.store.StoreDirectory;
-import io.penstock.storage.store.StoreTransfer.Purpose;
 import io.penstock.storage.store.StoreTransfer;
+import io.penstock.storage.store.StoreTransfer.Purpose;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -75,8 +75,9 @@ final class TestingNodes {
 
         Node(String name) {
             this.name = name;
-            JetStreamOptions options =
-                    JetStreamOptions.builder(Path.of("unused"), name).archive(misdirected.getOrDefault(name, objects).archive(16 << 20)).build();
+            JetStreamOptions options = JetStreamOptions.builder(Path.of("unused"), name)
+                    .archive(misdirected.getOrDefault(name, objects).archive(16 << 20))
+                    .build();
             loops = new TestingLoops(cluster.loop(name), cluster.seed());
             hosts = loops.hosts(options, name.hashCode(), true);
             for (GroupHost host : hosts.all()) {
@@ -120,7 +121,11 @@ final class TestingNodes {
         Part(Node node, int loop, String group, String logName, List<String> voters) {
             GroupHost host = node.hosts.all().get(loop);
             DamagedStreams damage = new DamagedStreams(metrics);
-            stores = StoreDirectory.open(disks.get(node.name), Path.of("/js", group), TestingMembers.SMALL.withArchive(host.options().archive()), damage);
+            stores = StoreDirectory.open(
+                    disks.get(node.name),
+                    Path.of("/js", group),
+                    TestingMembers.SMALL.withArchive(host.options().archive()),
+                    damage);
             GroupSnapshots snapshots = new GroupSnapshots(stores.transfer(), CopyThrottle.unlimited());
             stores.chunkManifestsWhen(() -> true);
             log = cluster.engine(node.name).open(logName, host.loop(), voters, snapshots);

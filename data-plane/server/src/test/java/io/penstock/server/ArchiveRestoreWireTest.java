@@ -36,7 +36,8 @@ class ArchiveRestoreWireTest {
         Path configuration = Files.writeString(directory.resolve("node.conf"), """
                 listen: "127.0.0.1:-1"
                 jetstream { store_dir: "%s", max_file_store: 14M, archive { dir: "%s" } }
-                """.formatted(directory.resolve("store"), directory.resolve("objects")));
+                """.formatted(
+                        directory.resolve("store"), directory.resolve("objects")));
         return TestingNode.start(directory, "-c", configuration.toString());
     }
 
@@ -56,7 +57,9 @@ class ArchiveRestoreWireTest {
 
     private long stagedObjects() throws IOException {
         try (Stream<Path> files = Files.walk(directory.resolve("objects"))) {
-            return files.filter(file -> Files.isRegularFile(file) && file.toString().contains("/restore/")).count();
+            return files.filter(
+                            file -> Files.isRegularFile(file) && file.toString().contains("/restore/"))
+                    .count();
         }
     }
 

@@ -1,24 +1,24 @@
 package io.penstock.broker.node;
 
-import io.penstock.broker.client.ClientConnection;
-import io.penstock.broker.AccountLimits;
-import io.penstock.broker.internal.Restriction;
-import java.util.concurrent.CompletableFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.Account;
+import io.penstock.broker.AccountLimits;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.InterestListener;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.UserLimits;
+import io.penstock.broker.client.ClientConnection;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.protocol.SubjectMappings;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -281,7 +281,8 @@ class AccountsTest {
     void aSuspendedClientHearsTheReasonWhenItsOwnLoopAppliesTheLimitFirst() throws Exception {
         try (RawClient ann = ann()) {
             ann.exchange("");
-            ClientConnection connection = (ClientConnection) a.connections().iterator().next();
+            ClientConnection connection =
+                    (ClientConnection) a.connections().iterator().next();
 
             connection.onLoop(() -> {
                 CompletableFuture.runAsync(() -> a.restrict(new Restriction(Restriction.Level.STOP_ALL, "abuse")))

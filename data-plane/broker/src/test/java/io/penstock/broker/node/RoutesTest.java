@@ -74,7 +74,10 @@ class RoutesTest {
                 RawClient publisher = nodes.get(0).connect("a")) {
             before.exchange("SUB moving.* 1\r\n");
             flushRoutes(1);
-            nodes.get(0).broker().traffic().hold((_, subject) -> subject.equals("moving.b") && held.complete(null), moved);
+            nodes.get(0)
+                    .broker()
+                    .traffic()
+                    .hold((_, subject) -> subject.equals("moving.b") && held.complete(null), moved);
             publisher.publish("moving.a", "1");
             publisher.publish("moving.b", large);
             publisher.publish("moving.a", "3");

@@ -53,7 +53,8 @@ public final class ArchiveLoad {
             if (!streams(client.nats()).contains(STREAM)) {
                 Api.require(client.nats(), "STREAM.CREATE." + STREAM, """
                         {"name":"%s","subjects":["history.>"],"num_replicas":3,"duplicate_window":%d}
-                        """.formatted(STREAM, Workload.DUPLICATE_WINDOW.toNanos()));
+                        """.formatted(
+                                STREAM, Workload.DUPLICATE_WINDOW.toNanos()));
             }
             for (String stream : streams(client.nats())) {
                 ObjectNode config =
@@ -124,8 +125,9 @@ public final class ArchiveLoad {
                 });
         int objects = store.names().size();
         try (Client client = cluster.connect("app")) {
-            long archived =
-                    Api.require(client.nats(), "INFO", "").path("archived_bytes").asLong();
+            long archived = Api.require(client.nats(), "INFO", "")
+                    .path("archived_bytes")
+                    .asLong();
             System.err.printf(
                     "  %d bytes archived, %d objects; %d requests to the store failed; %d of %d gets failed; %d erases%n",
                     archived, objects, store.failedRequests(), failedReads, reads, erased.size());

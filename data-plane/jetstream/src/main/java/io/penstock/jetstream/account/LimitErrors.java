@@ -75,7 +75,8 @@ public final class LimitErrors {
                 + (needed > 1 ? size(needed, RoundingMode.UP) : "room") + ", and at most "
                 + size(left, RoundingMode.DOWN)
                 + " of the account's " + size(key.limit(limits), RoundingMode.HALF_UP)
-                + " is left; " + (stream.reservedBytes() > 0 ? "lower max_bytes, " : "") + "shrink another stream" + RAISE;
+                + " is left; " + (stream.reservedBytes() > 0 ? "lower max_bytes, " : "") + "shrink another stream"
+                + RAISE;
         if (perReplica && stream.numReplicas() == limits.minReplicas()) {
             text += ". Streams of this account get at least " + limits.minReplicas()
                     + " replicas unless their metadata has " + MetadataFlag.SINGLE_REPLICA.key() + "=true";

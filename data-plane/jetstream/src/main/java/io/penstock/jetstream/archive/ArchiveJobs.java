@@ -109,6 +109,9 @@ public final class ArchiveJobs {
                 deletedObjects.sum(),
                 failures.sum(),
                 unhealthy.values().stream().filter(Health::failing).count(),
-                unhealthy.values().stream().mapToLong(Health::eraseSeconds).max().orElse(0));
+                unhealthy.values().stream()
+                        .mapToLong(Health::eraseSeconds)
+                        .max()
+                        .orElse(0));
     }
 }

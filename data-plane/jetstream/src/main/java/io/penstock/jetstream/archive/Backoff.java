@@ -46,6 +46,7 @@ final class Backoff {
     /** The first retry does not wait. */
     boolean waiting() {
         return failures > 1
-                && context.steady() - failedAt < Math.min(MAX_PAUSE_NANOS, (failures - 1) * (ArchiveContext.SECOND / 2));
+                && context.steady() - failedAt
+                        < Math.min(MAX_PAUSE_NANOS, (failures - 1) * (ArchiveContext.SECOND / 2));
     }
 }

@@ -119,8 +119,8 @@ final class Probe {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         ObjectArchive archive = context.options().archive();
         context.remote(
-                        () -> archive == null ? MISSING : read(archive.objects(), name),
-                        (result, failure) -> answer.complete(new byte[] {failure == null ? result : UNKNOWN}));
+                () -> archive == null ? MISSING : read(archive.objects(), name),
+                (result, failure) -> answer.complete(new byte[] {failure == null ? result : UNKNOWN}));
         return answer;
     }
 

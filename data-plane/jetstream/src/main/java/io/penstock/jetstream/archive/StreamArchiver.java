@@ -86,7 +86,9 @@ final class StreamArchiver {
         if (stream.failure() != null || group.streams().diverged(stream.id())) {
             epoch.end();
         }
-        if (epoch.ended() || planning.waiting() || (group.clustered() && !group.assignments().clusterArchives())) {
+        if (epoch.ended()
+                || planning.waiting()
+                || (group.clustered() && !group.assignments().clusterArchives())) {
             return;
         }
         try {

@@ -90,7 +90,8 @@ final class Sweeps {
     }
 
     private boolean isWanted() {
-        return map.exists() && (epoch.hasGarbage() || tombstoneExpired() || context.steady() - lastSweep >= ROUTINE_NANOS);
+        return map.exists()
+                && (epoch.hasGarbage() || tombstoneExpired() || context.steady() - lastSweep >= ROUTINE_NANOS);
     }
 
     private boolean tombstoneExpired() {

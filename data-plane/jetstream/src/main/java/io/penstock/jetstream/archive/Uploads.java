@@ -58,7 +58,10 @@ final class Uploads {
 
     void step(ArchivePolicy policy) {
         boolean started = policy.enabled();
-        while (started && waitingBytes() > 0 && hasRoom() && epoch.context.mayUpload().test(epoch.stream)) {
+        while (started
+                && waitingBytes() > 0
+                && hasRoom()
+                && epoch.context.mayUpload().test(epoch.stream)) {
             started = overflows(policy) ? startBySize(policy) : policy.after() != null && startByAge(policy);
         }
     }
@@ -89,7 +92,8 @@ final class Uploads {
     }
 
     private long nextMessage() {
-        long taken = inFlight.isEmpty() ? map.lastSequence() : inFlight.getLast().last();
+        long taken =
+                inFlight.isEmpty() ? map.lastSequence() : inFlight.getLast().last();
         return store.nextSequence(SubjectFilter.ALL, taken + 1);
     }
 

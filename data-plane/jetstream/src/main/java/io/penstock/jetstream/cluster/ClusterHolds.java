@@ -78,7 +78,9 @@ public final class ClusterHolds implements ClientHolds {
     }
 
     private List<String> receivers(PeerRequest<?> request) {
-        return Stream.concat(rpc.linked().stream(), Stream.of(hosts.control().options().serverName()))
+        return Stream.concat(
+                        rpc.linked().stream(),
+                        Stream.of(hosts.control().options().serverName()))
                 .filter(node -> rpc.supports(node, request))
                 .toList();
     }

@@ -64,8 +64,8 @@ public final class GroupHosts {
         RemoteLanes lanes = new RemoteLanes(remote);
         for (GroupLoop loop : loops) {
             Random own = new Random(random.nextLong());
-            hosts.add(
-                    new GroupHost(this, new LoopContext(hosts.size(), loop, options, own, clustered, pool, lanes), api.get()));
+            hosts.add(new GroupHost(
+                    this, new LoopContext(hosts.size(), loop, options, own, clustered, pool, lanes), api.get()));
         }
     }
 

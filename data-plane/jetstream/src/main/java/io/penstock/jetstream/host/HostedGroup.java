@@ -78,7 +78,8 @@ public final class HostedGroup {
                 registry,
                 parts,
                 services.archiveJobs(),
-                account -> Resources.archiveFull(services.streams().apply(account).context()));
+                account ->
+                        Resources.archiveFull(services.streams().apply(account).context()));
         this.quorum = new QuorumWatch(
                 applier, account -> services.streams().apply(account).context().advisories());
         applier.streams().storedBytes().reportTo(new NodeUsage(services.accounts()), services.loop()::defer);

@@ -33,7 +33,13 @@ public final class LoopContext {
      * @param pool runs work that waits for the disk; shared by all loops
      */
     public LoopContext(
-            int index, GroupLoop loop, JetStreamOptions options, Random random, boolean clustered, Executor pool, RemoteLanes remote) {
+            int index,
+            GroupLoop loop,
+            JetStreamOptions options,
+            Random random,
+            boolean clustered,
+            Executor pool,
+            RemoteLanes remote) {
         this.index = index;
         this.loop = loop;
         this.options = options;

@@ -52,7 +52,8 @@ public final class Scheduler implements StreamFeature {
         this.stream = stream;
         this.loop = stream.group().loop();
         this.index = stream.machine().features().schedules();
-        this.archive = ArchiveFetch.withoutDeadline(stream.group().loopContext(), stream.machine().account());
+        this.archive = ArchiveFetch.withoutDeadline(
+                stream.group().loopContext(), stream.machine().account());
     }
 
     @Override

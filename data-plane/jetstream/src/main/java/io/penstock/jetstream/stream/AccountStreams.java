@@ -182,7 +182,8 @@ public final class AccountStreams {
     private static StreamAmount amount(QuotaKey key, StreamMachine machine, StreamLeader leader) {
         long amount = key.resource() == QuotaKey.Resource.CONSUMERS
                 ? machine.consumerTable().pooled()
-                : machine.store().localBytes() + (leader == null ? 0 : leader.quota().arrivingBytes());
+                : machine.store().localBytes()
+                        + (leader == null ? 0 : leader.quota().arrivingBytes());
         return new StreamAmount(machine.config(), machine.generation(), amount, leader != null);
     }
 

@@ -139,6 +139,8 @@ public final class StreamQuota {
 
     /** Bytes that have their room and are not stored yet. */
     public long arrivingBytes() {
-        return stream.machine().config().reservedBytes() > 0 ? 0 : stream.ingest().bytes() - waitingBytes - pacedBytes;
+        return stream.machine().config().reservedBytes() > 0
+                ? 0
+                : stream.ingest().bytes() - waitingBytes - pacedBytes;
     }
 }

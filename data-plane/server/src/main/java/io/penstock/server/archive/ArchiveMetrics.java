@@ -18,20 +18,33 @@ public final class ArchiveMetrics {
         for (CountedObjects.Operation operation : CountedObjects.Operation.values()) {
             String[] labels = {"operation", operation.name().toLowerCase(Locale.ROOT)};
             scrape.counter(
-                    "penstock_archive_requests", "Finished requests to the object store.", objects.requests(operation), labels);
+                    "penstock_archive_requests",
+                    "Finished requests to the object store.",
+                    objects.requests(operation),
+                    labels);
             scrape.counter(
-                    "penstock_archive_request_failures", "Failed requests to the object store.", objects.failures(operation), labels);
+                    "penstock_archive_request_failures",
+                    "Failed requests to the object store.",
+                    objects.failures(operation),
+                    labels);
         }
-        scrape.gauge("penstock_archive_requests_running", "Requests that wait for the object store.", objects.running());
+        scrape.gauge(
+                "penstock_archive_requests_running", "Requests that wait for the object store.", objects.running());
         scrape.counter("penstock_archive_uploaded_bytes", "Bytes of verified uploads.", jobs.uploadedBytes());
         scrape.counter("penstock_archive_rewrites", "Rewritten objects.", jobs.rewrites());
         scrape.counter("penstock_archive_deleted_objects", "Deleted objects.", jobs.deletedObjects());
-        scrape.counter("penstock_archive_job_failures", "Failed probes, uploads, rewrites and sweeps.", jobs.failures());
-        scrape.gauge("penstock_archive_failing_streams", "Streams whose latest archive job failed.", jobs.failingStreams());
-        scrape.gauge("penstock_archive_oldest_erase_seconds", "Longest wait of an erased message for its object's rewrite.", jobs.oldestEraseSeconds());
+        scrape.counter(
+                "penstock_archive_job_failures", "Failed probes, uploads, rewrites and sweeps.", jobs.failures());
+        scrape.gauge(
+                "penstock_archive_failing_streams", "Streams whose latest archive job failed.", jobs.failingStreams());
+        scrape.gauge(
+                "penstock_archive_oldest_erase_seconds",
+                "Longest wait of an erased message for its object's rewrite.",
+                jobs.oldestEraseSeconds());
         ObjectArchive.Figures figures = archive.figures();
         scrape.counter("penstock_archive_read_failures", "Failed reads of archived messages.", figures.readFailures());
         scrape.gauge("penstock_archive_cache_bytes", "Heap that holds archived messages.", figures.cacheBytes());
-        scrape.gauge("penstock_archive_cache_budget_bytes", "Heap that may hold archived messages.", figures.cacheBudget());
+        scrape.gauge(
+                "penstock_archive_cache_budget_bytes", "Heap that may hold archived messages.", figures.cacheBudget());
     }
 }

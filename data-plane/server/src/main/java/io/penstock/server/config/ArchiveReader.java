@@ -75,7 +75,8 @@ final class ArchiveReader extends BlockReader {
     private URI endpoint() throws ConfigException {
         String rule = "must look like \"https://host\" or \"https://host:port\"";
         try {
-            URI endpoint = new URI(matching("endpoint", "https?://[^/@?#]+/?", rule).replaceAll("/$", ""));
+            URI endpoint =
+                    new URI(matching("endpoint", "https?://[^/@?#]+/?", rule).replaceAll("/$", ""));
             if (endpoint.getHost() == null || endpoint.getPort() > 0xffff) {
                 throw invalid("endpoint", rule);
             }

@@ -17,7 +17,8 @@ record AccountUsage(
     static final AccountUsage NONE = of(MeterReading.ZERO, BigInteger.ZERO, BigInteger.ZERO, 0);
 
     /** Fractions of a second are left for a later report. */
-    static AccountUsage of(MeterReading reading, BigInteger storageByteNanos, BigInteger archiveByteNanos, long storedBytes) {
+    static AccountUsage of(
+            MeterReading reading, BigInteger storageByteNanos, BigInteger archiveByteNanos, long storedBytes) {
         return new AccountUsage(
                 reading.inBytes(),
                 reading.inMessages(),

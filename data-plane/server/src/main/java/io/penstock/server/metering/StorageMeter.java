@@ -23,7 +23,8 @@ final class StorageMeter {
         static final Stored NONE = new Stored(0, BigInteger.ZERO, BigInteger.ZERO);
 
         Stored plus(Stored other) {
-            return new Stored(bytes + other.bytes, byteNanos.add(other.byteNanos), archiveByteNanos.add(other.archiveByteNanos));
+            return new Stored(
+                    bytes + other.bytes, byteNanos.add(other.byteNanos), archiveByteNanos.add(other.archiveByteNanos));
         }
     }
 

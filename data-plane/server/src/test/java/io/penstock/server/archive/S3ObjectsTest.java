@@ -61,7 +61,8 @@ class S3ObjectsTest {
         }
         try (exchange) {
             seen.add(exchange.getRequestMethod() + " " + exchange.getRequestURI() + " "
-                    + exchange.getRequestBody().readAllBytes().length + " " + exchange.getRequestHeaders().entrySet());
+                    + exchange.getRequestBody().readAllBytes().length + " "
+                    + exchange.getRequestHeaders().entrySet());
             exchange.sendResponseHeaders(answer.status(), 0);
             exchange.getResponseBody().write(answer.body().getBytes(StandardCharsets.UTF_8));
         }
@@ -77,8 +78,10 @@ class S3ObjectsTest {
         answer(200, "");
         objects.put("a/1", out -> out.write(new byte[200_000]));
 
-        assertThat(seen).hasSize(2).allSatisfy(request -> assertThat(request)
-                .contains("PUT /b/p/a/1 200000", "UNSIGNED-PAYLOAD", "Credential=first/"));
+        assertThat(seen)
+                .hasSize(2)
+                .allSatisfy(request ->
+                        assertThat(request).contains("PUT /b/p/a/1 200000", "UNSIGNED-PAYLOAD", "Credential=first/"));
         assertThat(spool).isEmptyDirectory();
     }
 

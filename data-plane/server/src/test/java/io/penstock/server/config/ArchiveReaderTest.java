@@ -17,7 +17,10 @@ class ArchiveReaderTest {
 
     private ArchiveSettings read(String block) throws Exception {
         Path file = Files.writeString(directory.resolve("test.conf"), "jetstream { archive { " + block + " } }");
-        return Configuration.load(Flags.parse(List.of("-c", file.toString())), _ -> null).options().jetStream().archive();
+        return Configuration.load(Flags.parse(List.of("-c", file.toString())), _ -> null)
+                .options()
+                .jetStream()
+                .archive();
     }
 
     @Test

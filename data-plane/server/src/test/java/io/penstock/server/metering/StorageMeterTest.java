@@ -47,7 +47,8 @@ class StorageMeterTest {
     void addsUpStreamsBeyondSixtyFourBits() {
         Object other = new Object();
         long tebibyte = 1L << 40;
-        meter.advance(List.of(new LedStream(leadership, "A", tebibyte, 0, 0), new LedStream(other, "A", tebibyte, 0, 0)));
+        meter.advance(
+                List.of(new LedStream(leadership, "A", tebibyte, 0, 0), new LedStream(other, "A", tebibyte, 0, 0)));
 
         Stored sum = meter.advance(List.of(
                         new LedStream(leadership, "A", tebibyte, 0, 1L << 32),

@@ -30,7 +30,10 @@ class UsageBookTest {
     @Test
     void writesTheFormatThatBillingReads() {
         BigInteger byteNanos = BigInteger.TEN.pow(30);
-        book.add(5_000, Map.of("A", new MeterReading(1, 2, 3, 4, 5_999, 6)), Map.of("A", new Stored(7, byteNanos, BigInteger.ZERO)));
+        book.add(
+                5_000,
+                Map.of("A", new MeterReading(1, 2, 3, 4, 5_999, 6)),
+                Map.of("A", new Stored(7, byteNanos, BigInteger.ZERO)));
 
         UsageReport report = book.next();
 
@@ -68,7 +71,10 @@ class UsageBookTest {
     }
 
     private void store(long time, long bytes) {
-        book.add(time, Map.of(), Map.of("A", new Stored(bytes, BigInteger.valueOf(bytes * 5_000_000_000L), BigInteger.ZERO)));
+        book.add(
+                time,
+                Map.of(),
+                Map.of("A", new Stored(bytes, BigInteger.valueOf(bytes * 5_000_000_000L), BigInteger.ZERO)));
     }
 
     @Test

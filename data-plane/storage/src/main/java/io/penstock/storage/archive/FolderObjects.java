@@ -57,7 +57,9 @@ public final class FolderObjects implements ObjectStore {
             content.writeTo(new SyncingOutput(file));
             file.force(false);
         }
-        for (Path folder = path.getParent(); folder != null && folder.startsWith(existing); folder = folder.getParent()) {
+        for (Path folder = path.getParent();
+                folder != null && folder.startsWith(existing);
+                folder = folder.getParent()) {
             FileDisk.INSTANCE.forceDirectory(folder);
         }
         rootSeen = true;
@@ -68,7 +70,10 @@ public final class FolderObjects implements ObjectStore {
             try {
                 Files.createDirectories(path.getParent());
                 return FileChannel.open(
-                        path, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE);
+                        path,
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.TRUNCATE_EXISTING,
+                        StandardOpenOption.WRITE);
             } catch (NoSuchFileException e) {
                 // A concurrent delete removed the empty folder.
                 if (attempt == MAX_CREATE_ATTEMPTS) {

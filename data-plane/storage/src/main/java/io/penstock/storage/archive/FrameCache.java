@@ -63,7 +63,12 @@ final class FrameCache {
 
         static Entry ofFrame(String account, FrameTable table, int frame) {
             Key key = new Key(table.object.name(), table.first(frame));
-            return new Entry(account, key, table.last(frame), table.heapBytes(frame), table.bufferBytes(frame) == ObjectFormat.FRAME_BYTES);
+            return new Entry(
+                    account,
+                    key,
+                    table.last(frame),
+                    table.heapBytes(frame),
+                    table.bufferBytes(frame) == ObjectFormat.FRAME_BYTES);
         }
 
         /** Only for a fetched frame. */

@@ -101,7 +101,15 @@ final class ObjectWriter {
             System.arraycopy(message.payload(), 0, body, headers, payload);
         }
         return RecordFormat.head(
-                message.sequence(), message.timestampNanos(), message.subject(), body, 0, headers, headers, payload, recordChecksum);
+                message.sequence(),
+                message.timestampNanos(),
+                message.subject(),
+                body,
+                0,
+                headers,
+                headers,
+                payload,
+                recordChecksum);
     }
 
     private void endFrame(OutputStream out) throws IOException {

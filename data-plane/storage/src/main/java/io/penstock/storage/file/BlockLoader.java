@@ -185,7 +185,8 @@ final class BlockLoader {
         store.touch();
         store.context.events.damaged(
                 block.indexPath.toString(), 0, "the index cannot be read; made anew from the records");
-        BlockIndex index = block instanceof HollowBlock hollow ? hollow.readOutline().index() : BlockScan.scan(store, block);
+        BlockIndex index =
+                block instanceof HollowBlock hollow ? hollow.readOutline().index() : BlockScan.scan(store, block);
         block.index(index);
         block.indexed = false;
         if (block.sealed) {

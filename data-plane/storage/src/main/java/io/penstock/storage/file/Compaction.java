@@ -74,7 +74,8 @@ final class Compaction {
         for (Block block : store.blocks) {
             FileBlock file = (FileBlock) block;
             boolean small = file.length < segmentBytes / 4 && file.indexBytes() < FileBlock.MOST_INDEX_BYTES / 4;
-            boolean candidate = file.sealed && file.indexed && !store.archived.covers(file) && (isSparse(file) || small);
+            boolean candidate =
+                    file.sealed && file.indexed && !store.archived.covers(file) && (isSparse(file) || small);
             boolean fits = candidate && run.takes(file, bytesLeft);
             if (fits && !run.indexTakes(file)) {
                 if (run.isWorthIt()) {
@@ -187,7 +188,8 @@ final class Compaction {
     }
 
     private void runHollow() throws IOException {
-        Outline merged = new Outline(target.base, sources.stream().mapToInt(Source::held).sum());
+        Outline merged =
+                new Outline(target.base, sources.stream().mapToInt(Source::held).sum());
         for (Source source : sources) {
             Outline outline = outlineOf(source);
             if (outline == null) {

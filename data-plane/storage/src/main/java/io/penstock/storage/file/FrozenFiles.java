@@ -37,7 +37,8 @@ final class FrozenFiles implements FrozenMessages {
      *
      * @param inMemory the block's index when it has no file yet, otherwise null
      */
-    private record Part(FileBlock block, int length, int start, int position, int end, long[] deleted, BlockIndex inMemory) {
+    private record Part(
+            FileBlock block, int length, int start, int position, int end, long[] deleted, BlockIndex inMemory) {
         boolean held(int ordinal) {
             int word = ordinal >>> 6;
             return deleted == null || word >= deleted.length || (deleted[word] & (1L << ordinal)) == 0;
@@ -85,8 +86,9 @@ final class FrozenFiles implements FrozenMessages {
         this.store = store;
         this.state = state;
         this.ranges = store.archived.ranges();
-        List<Block> blocks =
-                from > to ? List.of() : store.blocks.subList(store.blocks.placeFrom(from), store.blocks.placeOf(to) + 1);
+        List<Block> blocks = from > to
+                ? List.of()
+                : store.blocks.subList(store.blocks.placeFrom(from), store.blocks.placeOf(to) + 1);
         List<Part> parts = new ArrayList<>();
         for (Block block : blocks) {
             FileBlock source = (FileBlock) block;
@@ -145,7 +147,11 @@ final class FrozenFiles implements FrozenMessages {
         if (index == null) {
             index = part.inMemory != null
                     ? part.inMemory
-                    : BlockIndex.decode(SegmentFiles.readOrNull(store.context.disk, block.indexPath), store.incarnation, block.id, block.count);
+                    : BlockIndex.decode(
+                            SegmentFiles.readOrNull(store.context.disk, block.indexPath),
+                            store.incarnation,
+                            block.id,
+                            block.count);
         }
         if (index == null && block instanceof HollowBlock hollow) {
             index = hollow.readOutline().index();
@@ -174,7 +180,8 @@ final class FrozenFiles implements FrozenMessages {
             message = archived.next();
         }
         if (message == null || message.sequence() != sequence) {
-            throw new IOException("message " + sequence + " of " + store.stream + " is not in the archived object " + object);
+            throw new IOException(
+                    "message " + sequence + " of " + store.stream + " is not in the archived object " + object);
         }
         return message;
     }

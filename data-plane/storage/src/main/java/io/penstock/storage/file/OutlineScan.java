@@ -58,14 +58,17 @@ final class OutlineScan {
             if (position + size > end) {
                 window = size > window.length ? new byte[size] : window;
                 start = position;
-                end = start + file.readUpTo(ByteBuffer.wrap(window, 0, Math.min(window.length, block.length - start)), start);
+                end = start
+                        + file.readUpTo(
+                                ByteBuffer.wrap(window, 0, Math.min(window.length, block.length - start)), start);
             }
             if (size < RecordFormat.HEADER || position + size > end) {
                 continue;
             }
             int at = position - start;
             times[i] = RecordFormat.timestamp(window, at);
-            if (RecordFormat.sound(window, at, size, crc) && RecordFormat.sequence(window, at) == block.base + index.delta(i)) {
+            if (RecordFormat.sound(window, at, size, crc)
+                    && RecordFormat.sequence(window, at) == block.base + index.delta(i)) {
                 sound.set(i);
                 markers.set(i, RecordFormat.isDeleteMarker(window, at));
             }

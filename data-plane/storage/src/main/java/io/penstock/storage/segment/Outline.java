@@ -88,7 +88,10 @@ public final class Outline {
         if (source.markers.get(ordinal)) {
             markers.set(index.count());
         }
-        add((int) (source.base + source.index.delta(ordinal) - base), source.shape(ordinal), source.index.subject(ordinal));
+        add(
+                (int) (source.base + source.index.delta(ordinal) - base),
+                source.shape(ordinal),
+                source.index.subject(ordinal));
     }
 
     private void add(int delta, int shape, String subject) {
@@ -103,15 +106,30 @@ public final class Outline {
     }
 
     /** Writes both copies and the index durably; returns the entry of a hollow segment in which every record is live. */
-    public Manifest.BlockEntry write(Disk disk, Path directory, long incarnation, long id, long liveBytes) throws IOException {
+    public Manifest.BlockEntry write(Disk disk, Path directory, long incarnation, long id, long liveBytes)
+            throws IOException {
         byte[] encoded = encode(incarnation, id);
         for (String name : SegmentFiles.outlineNames(id)) {
             disk.writeForced(directory.resolve(name), encoded);
         }
         disk.writeForced(directory.resolve(SegmentFiles.indexName(id)), index.encode(incarnation, id));
         int count = index.count();
-        return new Manifest.BlockEntry(id, base, base + index.delta(count - 1), count, length, count, liveBytes,
-                times[0], times[count - 1], true, 2 * encoded.length + index.encodedBytes(), false, true, null, new byte[0]);
+        return new Manifest.BlockEntry(
+                id,
+                base,
+                base + index.delta(count - 1),
+                count,
+                length,
+                count,
+                liveBytes,
+                times[0],
+                times[count - 1],
+                true,
+                2 * encoded.length + index.encodedBytes(),
+                false,
+                true,
+                null,
+                new byte[0]);
     }
 
     private byte[] encode(long incarnation, long id) throws IOException {
@@ -121,7 +139,8 @@ public final class Outline {
         int nextCode = FIRST_NUMBER;
         for (int i = 0; i < index.count(); i++) {
             steps.varint(times[i] - (i == 0 ? 0 : times[i - 1]));
-            records.varint((long) index.delta(i) - (i == 0 ? 0 : index.delta(i - 1))).varint(shape(i));
+            records.varint((long) index.delta(i) - (i == 0 ? 0 : index.delta(i - 1)))
+                    .varint(shape(i));
             int number = index.subjectNumber(i);
             if (number < 0) {
                 records.varint(UNKNOWN_NAME);
@@ -140,7 +159,12 @@ public final class Outline {
     }
 
     private static ByteWriter header(long incarnation, long id, int count) {
-        return new ByteWriter(HEADER).int32(MAGIC).int32(VERSION).int64(incarnation).int64(id).int32(count);
+        return new ByteWriter(HEADER)
+                .int32(MAGIC)
+                .int32(VERSION)
+                .int64(incarnation)
+                .int64(id)
+                .int32(count);
     }
 
     private static byte[] deflate(byte[] plain) throws IOException {
@@ -156,7 +180,8 @@ public final class Outline {
     public static boolean isOutlineOf(byte[] bytes, long incarnation, long id, int count) {
         return bytes != null
                 && bytes.length > HEADER
-                && Arrays.equals(bytes, 0, HEADER, header(incarnation, id, count).array(), 0, HEADER)
+                && Arrays.equals(
+                        bytes, 0, HEADER, header(incarnation, id, count).array(), 0, HEADER)
                 && ByteReader.checksumMatches(bytes);
     }
 

@@ -57,7 +57,11 @@ public final class SegmentFiles {
 
     /** Whether a name is one of a segment or of an index. */
     public static boolean isOne(String name) {
-        return numberOf(name, PLAIN) > 0 || numberOf(name, PACKED) > 0 || numberOf(name, INDEX) > 0 || numberOf(name, OUTLINE) > 0 || numberOf(name, OUTLINE_COPY) > 0;
+        return numberOf(name, PLAIN) > 0
+                || numberOf(name, PACKED) > 0
+                || numberOf(name, INDEX) > 0
+                || numberOf(name, OUTLINE) > 0
+                || numberOf(name, OUTLINE_COPY) > 0;
     }
 
     private static boolean packed(Path path) {

@@ -120,7 +120,11 @@ final class RemoteStream {
 
     /** The end of the last hollow segment, or 0. The checkpoint knows the objects of all messages up to there. */
     long hollowEnd() {
-        return blocks().stream().filter(Manifest.BlockEntry::hollow).mapToLong(Manifest.BlockEntry::last).max().orElse(0);
+        return blocks().stream()
+                .filter(Manifest.BlockEntry::hollow)
+                .mapToLong(Manifest.BlockEntry::last)
+                .max()
+                .orElse(0);
     }
 
     Outline outline(Manifest.BlockEntry hollow) throws IOException {

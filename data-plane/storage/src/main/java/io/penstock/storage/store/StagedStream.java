@@ -252,7 +252,8 @@ final class StagedStream {
             byte[] encoded = Outline.read(context.disk, directory, incarnation, block.id(), block.count(), _ -> {});
             return encoded == null ? -1 : Outline.times(encoded)[ordinal];
         }
-        DiskFile file = SegmentFiles.openRead(context.disk, directory.resolve(block.segmentName()), new StorageMetrics());
+        DiskFile file =
+                SegmentFiles.openRead(context.disk, directory.resolve(block.segmentName()), new StorageMetrics());
         try (InputStream in = CheckpointServer.range(file, layout.position(ordinal), layout.position(ordinal + 1))) {
             return SegmentLayout.time(in.readAllBytes(), RecordFormat.FILE_HEADER, -1);
         }

@@ -416,7 +416,9 @@ public final class StoreDirectory implements StoreFactory {
     /** Whether a file's name is that of a segment, which has messages or their outline. */
     public static boolean isSegment(Path file) {
         String name = file.getFileName().toString();
-        return name.endsWith(SegmentFiles.PLAIN) || name.endsWith(SegmentFiles.PACKED) || name.endsWith(SegmentFiles.OUTLINE);
+        return name.endsWith(SegmentFiles.PLAIN)
+                || name.endsWith(SegmentFiles.PACKED)
+                || name.endsWith(SegmentFiles.OUTLINE);
     }
 
     /** The incarnation of the stream a file belongs to, -1 when it belongs to none. */

@@ -18,7 +18,13 @@ import io.penstock.storage.file.FileOptions;
  * @param archive reads archived messages; null when none is configured
  */
 public record StoreOptions(
-        int segmentBytes, int flushBytes, int tailBytes, IndexMemory indexMemory, int openFiles, int listedMessages, ObjectArchive archive) {
+        int segmentBytes,
+        int flushBytes,
+        int tailBytes,
+        IndexMemory indexMemory,
+        int openFiles,
+        int listedMessages,
+        ObjectArchive archive) {
     public static final StoreOptions DEFAULT =
             new StoreOptions(16 << 20, 64 << 10, 256 << 10, Runtime.getRuntime().maxMemory() / 4, 512, 128);
 
@@ -35,7 +41,12 @@ public record StoreOptions(
 
     /** Options without an archive. */
     public StoreOptions(
-            int segmentBytes, int flushBytes, int tailBytes, IndexMemory indexMemory, int openFiles, int listedMessages) {
+            int segmentBytes,
+            int flushBytes,
+            int tailBytes,
+            IndexMemory indexMemory,
+            int openFiles,
+            int listedMessages) {
         this(segmentBytes, flushBytes, tailBytes, indexMemory, openFiles, listedMessages, null);
     }
 
@@ -51,7 +62,8 @@ public record StoreOptions(
 
     /** Options with this much memory for indexes. Make them once a node and give them to every directory. */
     public StoreOptions withIndexBytes(long bytes) {
-        return new StoreOptions(segmentBytes, flushBytes, tailBytes, bytes, openFiles, listedMessages).withArchive(archive);
+        return new StoreOptions(segmentBytes, flushBytes, tailBytes, bytes, openFiles, listedMessages)
+                .withArchive(archive);
     }
 
     public StoreOptions withSegmentBytes(int bytes) {

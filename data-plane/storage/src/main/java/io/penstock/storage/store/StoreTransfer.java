@@ -288,9 +288,7 @@ public final class StoreTransfer {
     private void linkReplaced(StagedStream staged, Path replaced) throws IOException {
         StoreFiles.deleteTree(context, replaced);
         Set<String> kept = new HashSet<>();
-        staged.blocks().stream()
-                .filter(staged::isLink)
-                .forEach(block -> kept.addAll(block.fileNames()));
+        staged.blocks().stream().filter(staged::isLink).forEach(block -> kept.addAll(block.fileNames()));
         if (kept.isEmpty()) {
             return;
         }

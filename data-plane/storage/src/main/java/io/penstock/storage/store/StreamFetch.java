@@ -156,7 +156,8 @@ final class StreamFetch {
         }
         if (block.hollow()) {
             return attempt.purpose == Purpose.MEND
-                    && SegmentCheck.damagedOutlines(context, staged.own(), own.incarnation(), block).isEmpty();
+                    && SegmentCheck.damagedOutlines(context, staged.own(), own.incarnation(), block)
+                            .isEmpty();
         }
         return block.sealed()
                 && attempt.throttle.inSlot(() -> checkOwn(block).flaw() == null)
@@ -235,7 +236,8 @@ final class StreamFetch {
     private BlockEntry stageHollow(SegmentLayout source, long base, int from, int to) throws IOException {
         BlockEntry block = source.entry();
         Outline outline = remote.outline(block);
-        Outline part = new Outline(base, to - from - SegmentLayout.deleted(block).get(from, to).cardinality());
+        Outline part = new Outline(
+                base, to - from - SegmentLayout.deleted(block).get(from, to).cardinality());
         long bytes = 0;
         for (int i = from; i < to; i++) {
             if (block.isLive(i)) {

@@ -54,14 +54,21 @@ class ObjectArchiveTest {
         return new StoredMessage(sequence, sequence * 7, "secret.é." + sequence, headers, payload);
     }
 
-    private ArchivedObject write(long first, long last, List<StoredMessage> messages, boolean compress) throws IOException {
+    private ArchivedObject write(long first, long last, List<StoredMessage> messages, boolean compress)
+            throws IOException {
         written.add(archive.write("a/" + first, first, last, new ArrayDeque<>(messages)::poll, compress));
         return written.getLast();
     }
 
     /** Four messages fill a frame. */
     private ArchivedObject write(long first, long last) throws IOException {
-        return write(first, last, LongStream.rangeClosed(first, last).mapToObj(n -> message(n, PAYLOAD)).toList(), true);
+        return write(
+                first,
+                last,
+                LongStream.rangeClosed(first, last)
+                        .mapToObj(n -> message(n, PAYLOAD))
+                        .toList(),
+                true);
     }
 
     private StoredMessage get(String account, long sequence) {
@@ -165,7 +172,8 @@ class ObjectArchiveTest {
         objects.after((_, name) -> objects.contents.get(name)[9] ^= 1);
 
         assertThatThrownBy(() -> write(1, 1)).hasMessageContaining("differs");
-        assertThatThrownBy(() -> write(1, 9, List.of(message(2, 1), message(2, 1)), false)).hasMessageContaining("outside");
+        assertThatThrownBy(() -> write(1, 9, List.of(message(2, 1), message(2, 1)), false))
+                .hasMessageContaining("outside");
     }
 
     @Test
@@ -261,10 +269,12 @@ class ObjectArchiveTest {
             List<Future<?>> readers = new ArrayList<>();
             for (int i = 0; i < 16; i++) {
                 long first = 1 + 10L * i;
-                readers.add(threads.submit(() -> LongStream.range(first, first + 40).forEach(sequence -> {
-                    assertSame(get("A" + first % 3, sequence), message(sequence, PAYLOAD));
-                    assertThat(archive.figures().cacheBytes()).isLessThan(2 * MIB + ObjectFormat.FRAME_BYTES + 1024);
-                })));
+                readers.add(threads.submit(() -> LongStream.range(first, first + 40)
+                        .forEach(sequence -> {
+                            assertSame(get("A" + first % 3, sequence), message(sequence, PAYLOAD));
+                            assertThat(archive.figures().cacheBytes())
+                                    .isLessThan(2 * MIB + ObjectFormat.FRAME_BYTES + 1024);
+                        })));
             }
             for (Future<?> reader : readers) {
                 reader.get();

@@ -44,7 +44,15 @@ class ArchivedStoreTest {
 
     private void append(String headers, String payload) {
         last++;
-        store.append(last, 10 * last, "s." + last % 7, (headers + payload).getBytes(UTF_8), 0, headers.length(), headers.length(), payload.length());
+        store.append(
+                last,
+                10 * last,
+                "s." + last % 7,
+                (headers + payload).getBytes(UTF_8),
+                0,
+                headers.length(),
+                headers.length(),
+                payload.length());
     }
 
     private void settle() throws IOException {
@@ -67,7 +75,10 @@ class ArchivedStoreTest {
     }
 
     private List<Path> files(String suffix) {
-        return disk.files().stream().filter(file -> file.toString().endsWith(suffix)).sorted().toList();
+        return disk.files().stream()
+                .filter(file -> file.toString().endsWith(suffix))
+                .sorted()
+                .toList();
     }
 
     private void damageFirst(String suffix, int position) {
@@ -98,7 +109,8 @@ class ArchivedStoreTest {
         store.purge(SubjectFilter.ALL, 0, 0);
         settle();
         assertThat(store.localBytes()).isZero();
-        assertThat(disk.files()).noneMatch(file -> SegmentFiles.isOne(file.getFileName().toString()));
+        assertThat(disk.files())
+                .noneMatch(file -> SegmentFiles.isOne(file.getFileName().toString()));
     }
 
     @Test
@@ -113,12 +125,14 @@ class ArchivedStoreTest {
 
     @Test
     void knowsDeleteMarkersWithoutTheArchive() throws IOException {
-        for (String line : List.of("Nats-Marker-Reason: MaxAge", "Nats-Marker-Reason: ", "KV-Operation:PURGE", "KV-Operation: DEL")) {
+        for (String line : List.of(
+                "Nats-Marker-Reason: MaxAge", "Nats-Marker-Reason: ", "KV-Operation:PURGE", "KV-Operation: DEL")) {
             append("NATS/1.0\r\n" + line + "\r\n\r\n", "");
         }
         append(20);
         archiveAll();
-        assertThat(LongStream.rangeClosed(0, last + 1).filter(store::isDeleteMarker)).containsExactly(1L, 3L);
+        assertThat(LongStream.rangeClosed(0, last + 1).filter(store::isDeleteMarker))
+                .containsExactly(1L, 3L);
     }
 
     @Test
@@ -235,7 +249,9 @@ class ArchivedStoreTest {
             append(1);
         }
         archiveAll();
-        for (long at = store.nextSequence(SubjectFilter.ALL, 1); at != 0; at = store.nextSequence(SubjectFilter.ALL, at + 1)) {
+        for (long at = store.nextSequence(SubjectFilter.ALL, 1);
+                at != 0;
+                at = store.nextSequence(SubjectFilter.ALL, at + 1)) {
             assertThat(store.subjectOf(at)).isEqualTo("s." + at % 7);
         }
         assertThat(((FileStreamStore) store).blocks)

@@ -164,7 +164,9 @@ final class StoreModel {
     }
 
     private long bytesBetween(long from, long to) {
-        return messages.subMap(from, to + 1).values().stream().mapToLong(this::size).sum();
+        return messages.subMap(from, to + 1).values().stream()
+                .mapToLong(this::size)
+                .sum();
     }
 
     private void assertRange(StreamStore store, SubjectFilter filter, long from, long to) {

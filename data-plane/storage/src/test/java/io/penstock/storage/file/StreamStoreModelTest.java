@@ -74,7 +74,8 @@ class StreamStoreModelTest {
         StoreOptions options = paged
                 ? new StoreOptions(4096, 300, 600, threads.tinyMemory(), 4, 6)
                 : new StoreOptions(4096, 300, 600, threads.memory(3000), 2, 6);
-        StoreDirectory directory = StoreDirectory.open(kind.over(disk, ROOT), ROOT, options.withArchive(uploader.archive), metrics);
+        StoreDirectory directory =
+                StoreDirectory.open(kind.over(disk, ROOT), ROOT, options.withArchive(uploader.archive), metrics);
         directory.chunkManifestsWhen(() -> schedule.nextInt(10) > 0);
         return directory;
     }
@@ -218,7 +219,9 @@ class StreamStoreModelTest {
                         .map(FileBlock.class::cast)
                         .filter(block -> block.sealed && block.packFailures == 0))
                 .allMatch(block -> !block.erasing && (block.packed || !compressed || block instanceof HollowBlock));
-        assertThat(store.blocks).allMatch(block -> block instanceof HollowBlock || block.last > uploader.ranges().lastSequence());
+        assertThat(store.blocks)
+                .allMatch(block -> block instanceof HollowBlock
+                        || block.last > uploader.ranges().lastSequence());
     }
 
     /** Segments that are gone give their space back. */

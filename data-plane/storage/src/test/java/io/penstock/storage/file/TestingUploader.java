@@ -30,8 +30,12 @@ public final class TestingUploader {
         }
     }
 
-    private static final Set<String> LOCAL_ONLY =
-            Set.of("BlockStore.java", "FileStreamStore.java", "FileCheckpoint.java", "StoreDirectory.java", "StoreTransfer.java");
+    private static final Set<String> LOCAL_ONLY = Set.of(
+            "BlockStore.java",
+            "FileStreamStore.java",
+            "FileCheckpoint.java",
+            "StoreDirectory.java",
+            "StoreTransfer.java");
 
     public final TestingObjects objects = new TestingObjects();
     public final ObjectArchive archive = objects.archive(64 << 20);

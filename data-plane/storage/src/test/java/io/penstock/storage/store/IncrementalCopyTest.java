@@ -59,7 +59,8 @@ class IncrementalCopyTest {
 
         Replica(int segmentBytes, boolean compressed, TestingUploader uploader) {
             this.uploader = uploader;
-            this.options = new StoreOptions(segmentBytes, 300, 600, 3000, 4, 6).withArchive(uploader == null ? null : uploader.archive);
+            this.options = new StoreOptions(segmentBytes, 300, 600, 3000, 4, 6)
+                    .withArchive(uploader == null ? null : uploader.archive);
             this.compressed = compressed;
             directory = StoreDirectory.open(disk, ROOT, options, metrics);
             store = directory.create("acc", "A", STREAM);
@@ -90,7 +91,9 @@ class IncrementalCopyTest {
         }
 
         void damage(String suffix) {
-            disk.files().stream().filter(file -> file.toString().endsWith(suffix)).forEach(file -> disk.overwrite(file, new byte[50]));
+            disk.files().stream()
+                    .filter(file -> file.toString().endsWith(suffix))
+                    .forEach(file -> disk.overwrite(file, new byte[50]));
         }
 
         void catchUp(Replica source) throws IOException {
@@ -134,7 +137,9 @@ class IncrementalCopyTest {
             if (uploader != null) {
                 store.archive(uploader.ranges());
             }
-            for (long at = store.nextSequence(SubjectFilter.ALL, 1); at != 0; at = store.nextSequence(SubjectFilter.ALL, at + 1)) {
+            for (long at = store.nextSequence(SubjectFilter.ALL, 1);
+                    at != 0;
+                    at = store.nextSequence(SubjectFilter.ALL, at + 1)) {
                 StoredMessage m = TestingUploader.load(store, at);
                 assertThat(store.timestampOf(at)).isEqualTo(m.timestampNanos());
                 all.add(m.sequence() + " " + m.timestampNanos() + " " + m.subject() + new String(m.payload(), UTF_8));
@@ -322,7 +327,8 @@ class IncrementalCopyTest {
     @Test
     void aNewReplicaOfAnArchivedStreamCopiesOnlyOutlinesAndTheTail() throws IOException {
         var uploader = new TestingUploader();
-        Replica source = new Replica(4096, false, uploader).append(1500).archive(1480).checkpoint(2);
+        Replica source =
+                new Replica(4096, false, uploader).append(1500).archive(1480).checkpoint(2);
         Replica target = new Replica(7000, false, uploader).checkpoint(1);
         target.catchUp(source);
         target.assertEqualTo(source);
@@ -336,7 +342,9 @@ class IncrementalCopyTest {
         AtomicInteger segments = new AtomicInteger();
         source.onRequest = (file, path) -> {
             if (file.endsWith(".range") && segments.getAndIncrement() % 8 == 0) {
-                source.append(70).archive(source.store.state().lastSequence() - 600).checkpoint(2 + segments.get());
+                source.append(70)
+                        .archive(source.store.state().lastSequence() - 600)
+                        .checkpoint(2 + segments.get());
             }
         };
         // The source works on the target's stack here.
@@ -351,8 +359,10 @@ class IncrementalCopyTest {
     @Test
     void aRepairReplacesOutlinesOfWhichBothCopiesAreDamaged() throws IOException {
         var uploader = new TestingUploader();
-        Replica source = new Replica(4096, false, uploader).append(300).archive(290).checkpoint(1);
-        Replica target = new Replica(7000, false, uploader).append(300).archive(290).checkpoint(1);
+        Replica source =
+                new Replica(4096, false, uploader).append(300).archive(290).checkpoint(1);
+        Replica target =
+                new Replica(7000, false, uploader).append(300).archive(290).checkpoint(1);
         target.damage(".otl");
         target.damage(".ot2");
         mend(target, source);
@@ -363,7 +373,8 @@ class IncrementalCopyTest {
     void keepsNoHollowSegmentWhoseObjectsTheSourceMayNotKnow() throws IOException {
         var uploader = new TestingUploader();
         Replica source = new Replica(4096, false, uploader).append(300).checkpoint(1);
-        Replica target = new Replica(4096, false, uploader).append(300).archive(300).checkpoint(2);
+        Replica target =
+                new Replica(4096, false, uploader).append(300).archive(300).checkpoint(2);
         mend(target, source);
         assertThat(target.store.load(1).subject()).isEqualTo("s.1");
     }
@@ -371,14 +382,16 @@ class IncrementalCopyTest {
     @Test
     void takesOutlinesWithoutTimesOnlyWhenNoReplicaHasThem() throws IOException {
         var uploader = new TestingUploader();
-        Replica source = new Replica(4096, false, uploader).append(100).archive(100).checkpoint(2);
+        Replica source =
+                new Replica(4096, false, uploader).append(100).archive(100).checkpoint(2);
         source.damage(".otl");
         source.damage(".ot2");
         Replica target = new Replica(4096, false, uploader).checkpoint(1);
         assertThatThrownBy(() -> target.catchUp(source)).isInstanceOf(DamagedCopyException.class);
         source.directory.transfer().unmendable(Set.of(STREAM));
         target.catchUp(source);
-        assertThat(TestingUploader.load(target.archive(100).store, 50).timestampNanos()).isEqualTo(1050);
+        assertThat(TestingUploader.load(target.archive(100).store, 50).timestampNanos())
+                .isEqualTo(1050);
     }
 
     private static void mend(Replica target, Replica source) throws IOException {

@@ -12,7 +12,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ArchivePolicyTest {
     @ParameterizedTest
-    @CsvSource({"1s, 1", "24h0m0s, 86400", "' 7D ', 604800", "2 days, 172800", "1 hour 30 minutes, 5400", "'1,5h', 5400"})
+    @CsvSource({"1s, 1", "24h0m0s, 86400", "' 7D ', 604800", "2 days, 172800", "1 hour 30 minutes, 5400", "'1,5h', 5400"
+    })
     void readsAgesAsPeopleTypeThem(String text, long seconds) {
         assertThat(ArchivePolicy.parse(Map.of(AFTER_KEY, text)).after()).hasSeconds(seconds);
     }
@@ -20,13 +21,24 @@ class ArchivePolicyTest {
     @ParameterizedTest
     @CsvSource({"1024, 1024", "5MB, 5000000", "'1,5 kib', 1536", "2Gi, 2147483648", "1024TiB, 1125899906842624"})
     void readsSizesAsPeopleTypeThem(String text, long bytes) {
-        assertThat(ArchivePolicy.parse(Map.of(LOCAL_BYTES_KEY, text)).localBytes()).isEqualTo(bytes);
+        assertThat(ArchivePolicy.parse(Map.of(LOCAL_BYTES_KEY, text)).localBytes())
+                .isEqualTo(bytes);
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "", "0", "-1", "1023", "999ms", "-1h", "1 month", "1,024 GiB", "2000.000", "1025TiB", "99999999999TiB"
+                "",
+                "0",
+                "-1",
+                "1023",
+                "999ms",
+                "-1h",
+                "1 month",
+                "1,024 GiB",
+                "2000.000",
+                "1025TiB",
+                "99999999999TiB"
             })
     void refusesOtherValuesByNameAndIgnoresThemInAnExistingStream(String text) {
         for (String key : new String[] {AFTER_KEY, LOCAL_BYTES_KEY}) {
@@ -34,7 +46,11 @@ class ArchivePolicyTest {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> ArchivePolicy.parse(metadata))
                     .withMessageStartingWith(key + " must be");
-            assertThat(StreamConfig.builder().metadata(metadata).maxBytes(7).build().reservedBytes())
+            assertThat(StreamConfig.builder()
+                            .metadata(metadata)
+                            .maxBytes(7)
+                            .build()
+                            .reservedBytes())
                     .isEqualTo(7);
         }
     }

@@ -1,8 +1,8 @@
 package io.penstock.jetstream.api.catalog;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
@@ -80,7 +80,8 @@ final class AccountPurge {
     /** Deletes the account's streams in one log, on its loop. {@code done} gets an error or null, on any thread. */
     private void purge(HostedGroup group, String account, Consumer<ApiError> done) {
         List<StreamMachine> streams = group.streams().all().stream()
-                .filter(stream -> stream.account().equals(account) && !stream.archive().isTombstone())
+                .filter(stream ->
+                        stream.account().equals(account) && !stream.archive().isTombstone())
                 .toList();
         try {
             group.streams().discardUnopened(account);

@@ -42,7 +42,8 @@ final class ArchiveChecks {
         return !ArchivePolicy.of(before).enabled()
                 && !ArchivePolicy.of(config).enabled()
                 && Stream.of(ArchivePolicy.AFTER_KEY, ArchivePolicy.LOCAL_BYTES_KEY)
-                        .allMatch(key -> Objects.equals(config.metadata().get(key), before.metadata().get(key)));
+                        .allMatch(key -> Objects.equals(
+                                config.metadata().get(key), before.metadata().get(key)));
     }
 
     private static void checkAvailable(HostedAccount account, ArchivePolicy policy) {

@@ -77,7 +77,9 @@ public final class ArchiveRequests {
     /** Only the leader of the object's stream answers. */
     private void lose(HostedGroup group, String object, String reply) {
         for (StreamMachine stream : group.streams().all()) {
-            if (group.leading() && stream.archive().exists() && object.startsWith(stream.archive().folder())) {
+            if (group.leading()
+                    && stream.archive().exists()
+                    && object.startsWith(stream.archive().folder())) {
                 var _ = LostObject.declare(group.context(), stream, object).whenComplete((lost, failure) -> {
                     if (failure == null) {
                         answer(reply, describe(stream).put("lost", lost));

@@ -146,10 +146,14 @@ final class StandaloneChanges {
                     }
                     DeletionProtection.checkDelete(moved, stream.machine().config());
                     stream.group()
-                            .propose(RecordType.STREAM_DELETE, stream.id(), StreamSet.deletionOf(stream.machine()), outcome(change, moved, () -> {
-                                Responder.success(moved, DELETE);
-                                moved.account().advisories().stream("DELETED", name, "delete");
-                            }));
+                            .propose(
+                                    RecordType.STREAM_DELETE,
+                                    stream.id(),
+                                    StreamSet.deletionOf(stream.machine()),
+                                    outcome(change, moved, () -> {
+                                        Responder.success(moved, DELETE);
+                                        moved.account().advisories().stream("DELETED", name, "delete");
+                                    }));
                 }));
     }
 

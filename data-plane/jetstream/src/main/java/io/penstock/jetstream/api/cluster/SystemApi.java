@@ -2,8 +2,8 @@ package io.penstock.jetstream.api.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.InboundMessage;
-import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.consensus.Replica;
 import io.penstock.jetstream.account.Advisories;
 import io.penstock.jetstream.api.catalog.ArchiveRequests;

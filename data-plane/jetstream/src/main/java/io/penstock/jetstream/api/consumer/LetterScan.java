@@ -54,7 +54,8 @@ final class LetterScan {
         this.last = selection.last() == 0 ? stream.machine().store().state().lastSequence() : selection.last();
         this.named =
                 selection.sequences().stream().filter(s -> s > read.after()).iterator();
-        this.archive = ArchiveFetch.withDeadline(stream.group().loopContext(), stream.account().name());
+        this.archive = ArchiveFetch.withDeadline(
+                stream.group().loopContext(), stream.account().name());
         this.upTo = read.after();
     }
 

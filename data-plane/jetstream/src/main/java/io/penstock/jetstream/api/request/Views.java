@@ -119,7 +119,8 @@ public final class Views {
     }
 
     private static StreamStateInfo state(StreamMachine machine, Map<String, Long> subjects, List<Long> deleted) {
-        StreamStateInfo state = state(machine.store().state(), machine.consumerTable().listed(), subjects, deleted)
+        StreamStateInfo state = state(
+                        machine.store().state(), machine.consumerTable().listed(), subjects, deleted)
                 .withLost(machine.lost().shown());
         return machine.archivedBytes() > 0 || ArchivePolicy.of(machine.config()).enabled()
                 ? state.withArchive(machine.store().localBytes(), machine.archivedBytes())

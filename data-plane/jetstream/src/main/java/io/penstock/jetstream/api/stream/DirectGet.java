@@ -237,6 +237,7 @@ public final class DirectGet {
             }
             upTo--;
         }
-        SlicedRequest.start(call, group, stream, new MultiLastGet(call.account().context(), reply, request, upTo, store));
+        SlicedRequest.start(
+                call, group, stream, new MultiLastGet(call.account().context(), reply, request, upTo, store));
     }
 }

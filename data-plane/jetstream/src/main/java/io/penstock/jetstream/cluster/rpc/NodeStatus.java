@@ -67,7 +67,11 @@ public record NodeStatus(
         }
 
         public Usage plus(Usage other) {
-            return new Usage(memory + other.memory, storage + other.storage, consumers + other.consumers, archived + other.archived);
+            return new Usage(
+                    memory + other.memory,
+                    storage + other.storage,
+                    consumers + other.consumers,
+                    archived + other.archived);
         }
     }
 
