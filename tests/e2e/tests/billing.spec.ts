@@ -216,8 +216,11 @@ test('the invoice of the month matches an independent model to the cent', async 
   await mailTo(payer.who.email, new RegExp(invoice.number));
   await open(`/billing/invoices/${invoice.id}`);
   await expect(payer.page.getByText('=Młyn <b>& Syn</b>')).toBeVisible();
+  const answer = payer.page.waitForResponse(/\/pdf$/);
   const download = payer.page.waitForEvent('download');
-  await payer.page.getByRole('button', { name: 'Download PDF' }).click();
+  // The notice of the overdue invoice may move the button in the middle of a click.
+  await payer.page.getByRole('button', { name: 'Download PDF' }).press('Enter');
+  expect((await answer).status()).toBe(200);
   expect(readFileSync(await (await download).path(), 'latin1')).toMatch(/^%PDF-/);
 });
 

@@ -234,6 +234,9 @@ class BillingApiTest extends ApiTest {
         assertThat(csv.header("X-Content-Type-Options")).isEqualTo("nosniff");
         assertThat(csv.header("Content-Disposition")).isEqualTo("attachment; filename=\"inv_1.csv\"");
         assertThat(pdf.header("Content-Disposition")).isEqualTo("attachment; filename=\"INV-2026-000001.pdf\"");
+        assertThat(sent(pdf).timeout().toSeconds())
+                .as("longer than billing may queue a document")
+                .isGreaterThan(20);
     }
 
     @Test

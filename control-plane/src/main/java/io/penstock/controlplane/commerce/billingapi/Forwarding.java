@@ -38,6 +38,9 @@ public class Forwarding {
     /** A change may wait for the payment provider. */
     private static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(20);
 
+    /** Billing queues a document for up to 20 s, and its first rendering after a start is slow. */
+    private static final Duration DOCUMENT_TIMEOUT = Duration.ofSeconds(50);
+
     private static final Pattern HEADER_VALUE = Pattern.compile("[\\x20-\\x7e]{1,1000}");
 
     private final Billing billing;
@@ -167,6 +170,10 @@ public class Forwarding {
 
     Billing.Answer get(String path, Map<String, String> query) {
         return send(Billing.Call.of(reason("billing.read"), "GET", path).withQuery(query));
+    }
+
+    Billing.Answer document(String path) {
+        return send(Billing.Call.of(reason("billing.read"), "GET", path).withTimeout(DOCUMENT_TIMEOUT));
     }
 
     /** Returns a successful answer, and throws billing's refusal. */

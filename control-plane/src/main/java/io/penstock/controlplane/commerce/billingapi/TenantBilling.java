@@ -53,7 +53,7 @@ class TenantBilling {
     }
 
     Billing.Answer download(String org, String... below) {
-        return forwarding.get(readable(org, below), Map.of());
+        return forwarding.document(readable(org, below));
     }
 
     private String readable(String org, String... below) {
