@@ -300,12 +300,6 @@ final class TestingNodes {
     final Map<String, Node> nodes = new TreeMap<>();
     final TestingAssignments assignments = new TestingAssignments();
 
-    /** Where the streams are. */
-    static final class TestingAssignments {
-        final Map<String, StreamAssignment> streams = new TreeMap<>();
-        long index;
-    }
-
     /** How much later than others a node hears of assignments, nanoseconds. */
     final Map<String, Long> lateness = new TreeMap<>();
 
@@ -461,26 +455,8 @@ final class TestingNodes {
         return assignments.streams.get(name).group();
     }
 
-    /** Where the streams are, for the message of a failure. */
     String describe() {
-        StringBuilder out = new StringBuilder();
-        assignments
-                .streams
-                .values()
-                .forEach(a -> out.append("\n" + a.stream() + " in " + a.group() + " to " + a.target() + " generation "
-                        + a.generation() + " version " + a.version()));
-        nodes.values()
-                .forEach(n -> n.groups.forEach(g -> {
-                    out.append("\n" + n.name + " " + g.engine.name() + " leading " + g.engine.leading());
-                    g.engine
-                            .streams()
-                            .all()
-                            .forEach(s -> out.append(", " + s.config().name() + " " + s.phase() + " " + s.generation()
-                                    + "/" + s.version() + " last "
-                                    + s.store().state().lastSequence() + " failure " + s.failure()
-                                    + (n.stream(s.config().name()) == null ? "" : " led")));
-                }));
-        return out.toString();
+        return assignments.describe(nodes.values());
     }
 
     /** Whether every node has heard where the streams are. */

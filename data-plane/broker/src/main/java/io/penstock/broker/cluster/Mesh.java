@@ -297,7 +297,7 @@ public final class Mesh implements ClusterView, ClusterInterest, ClusterLinks {
         boolean first = route.slot() == 0;
         metOthers = true;
         node.set(route.slot(), route);
-        if (describes(node, route)) {
+        if (node.hasCurrentInfo(route)) {
             node.info = route.remote();
         }
         activate();
@@ -311,11 +311,6 @@ public final class Mesh implements ClusterView, ClusterInterest, ClusterLinks {
         if (node.isComplete() && !node.announced) {
             announce(node);
         }
-    }
-
-    /** A node announces its changes in order on its first route. An INFO on another route may be older than those. */
-    private static boolean describes(RemoteNode node, RouteConnection route) {
-        return node.at(0) == null || node.at(0) == route;
     }
 
     /** So that this side dials too when the route is lost. */
@@ -418,12 +413,9 @@ public final class Mesh implements ClusterView, ClusterInterest, ClusterLinks {
     /** Whether an address is that of this node's own listener, as far as can be seen without dialling it. */
     boolean isOwn(RouteAddress target) {
         InetSocketAddress bound = address;
-        if (bound == null || bound.getPort() != target.port()) {
-            return false;
-        }
-        String host = options().host();
-        return host.equals(target.host())
-                || (OwnAddresses.isAny(host) && OwnAddresses.ownAddresses().contains(target.host()));
+        return bound != null
+                && bound.getPort() == target.port()
+                && OwnAddresses.reaches(target.host(), options().host());
     }
 
     // What nodes tell each other.
@@ -436,7 +428,7 @@ public final class Mesh implements ClusterView, ClusterInterest, ClusterLinks {
                 return;
             }
             boolean own = said.node().serverId().equals(node.id);
-            if (own && !describes(node, route)) {
+            if (own && !node.hasCurrentInfo(route)) {
                 node.hear(node.info);
             } else if (own) {
                 boolean changed = !said.node().equals(node.info.node());

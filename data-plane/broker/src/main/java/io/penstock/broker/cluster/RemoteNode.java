@@ -42,6 +42,11 @@ final class RemoteNode {
         connections.set(slot, connection);
     }
 
+    /** A node announces its changes in order on its first route. An INFO on another route may be older than those. */
+    boolean hasCurrentInfo(RouteConnection route) {
+        return at(0) == null || at(0) == route;
+    }
+
     /** It said something new of itself; its routes follow. */
     void hear(RouteInfo said) {
         info = said;

@@ -26,6 +26,11 @@ public final class OwnAddresses {
         return (host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
     }
 
+    /** Whether dialling {@code target} reaches a listener that is bound to {@code host} on this machine. */
+    public static boolean reaches(String target, String host) {
+        return host.equals(target) || (isAny(host) && ownAddresses().contains(target));
+    }
+
     public static boolean isAny(String host) {
         return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::") || host.equals("[::]");
     }
