@@ -35,6 +35,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param limits the limits in force; a reload replaces them while JetStream runs
  * @param disk what everything below the store directory is read and written with; default the plain file system
  * @param archive the object store of archived streams; null when none is configured
+ * @param archiveObjects objects at which a stream stops uploading; default 1,048,576
  */
 public record JetStreamOptions(
         Path storeDirectory,
@@ -58,9 +59,12 @@ public record JetStreamOptions(
         Latencies latencies,
         AtomicReference<ServerLimits> limits,
         Disk disk,
-        ObjectArchive archive) {
+        ObjectArchive archive,
+        int archiveObjects) {
     /** A node has a solo log for each loop, and the journal has places for so many. */
     public static final int MAX_LOOPS = 64;
+
+    private static final int MAX_ARCHIVE_OBJECTS = 1 << 20;
 
     /** Replaces the default number of loops; the tests set it, so that they do not depend on the machine. */
     private static final String LOOPS_PROPERTY = "penstock.jetstream.loops";
@@ -158,6 +162,7 @@ public record JetStreamOptions(
         b.batches = batches();
         b.disk = disk;
         b.archive = archive;
+        b.archiveObjects = archiveObjects;
         return b;
     }
 
@@ -192,6 +197,7 @@ public record JetStreamOptions(
         private BatchLimits batches = BatchLimits.DEFAULT;
         private Disk disk = FileDisk.INSTANCE;
         private ObjectArchive archive;
+        private int archiveObjects = MAX_ARCHIVE_OBJECTS;
 
         private Builder() {}
 
@@ -335,6 +341,11 @@ public record JetStreamOptions(
             return this;
         }
 
+        public Builder archiveObjects(int value) {
+            this.archiveObjects = value;
+            return this;
+        }
+
         public JetStreamOptions build() {
             return new JetStreamOptions(
                     storeDirectory,
@@ -365,7 +376,8 @@ public record JetStreamOptions(
                             defaultMaxConsumers,
                             batches)),
                     disk,
-                    archive);
+                    archive,
+                    archiveObjects);
         }
     }
 }
