@@ -125,6 +125,16 @@ class ArchiverTest {
     }
 
     @Test
+    void aBacklogIsUploadedInLargeObjectsHoweverSmallTheAllowance() {
+        create("'description':'local'", 100);
+
+        request("UPDATE", "{'name':'S','subjects':['s.*'],'metadata':{'penstock.local_bytes':'1024'}}");
+
+        assertThat(stream().store().bytes() - stream().archivedBytes()).isBetween(1L, 1024L);
+        assertThat(node.objects.requests(Operation.PUT)).isOne();
+    }
+
+    @Test
     void aSlowStreamMakesFewUploads() {
         create(BY_AGE, 0);
         for (int i = 0; i < 400; i++) {
@@ -371,6 +381,20 @@ class ArchiverTest {
         assertThat(system("ARCHIVE.LOSE", body).get("lost").asInt()).isEqualTo(20);
         assertThat(node.api("STREAM.INFO.S", "").at("/state/lost/msgs")).hasSize(20);
         assertSettlesWith(5);
+    }
+
+    @Test
+    void theFolderOfAStreamThatCannotBeOpenedIsNotReportedAsUnknown() {
+        archiveTwenty();
+        node.disk.files().stream()
+                .filter(file -> file.getFileName().toString().startsWith("manifest"))
+                .forEach(file -> node.disk.overwrite(file, new byte[100]));
+        node.crash();
+
+        JsonNode list = system("ARCHIVE.LIST", "");
+
+        assertThat(list.get("unknown")).isEmpty();
+        assertThat(list.path("incomplete").asBoolean()).isTrue();
     }
 
     @Test

@@ -98,6 +98,27 @@ class BalancingTest {
     }
 
     @Test
+    void aStreamThatIsMostlyArchivedMovesOnlyForADrain() {
+        form(3, 1 << 30);
+        for (int i = 0; i < 36; i++) {
+            assertThat(error(cluster.create("S" + i, 1, "\"metadata\":{\"penstock.archive_after\":\"1s\"}")))
+                    .isZero();
+            cluster.publish("S" + i + ".a", "x".repeat(2000), "id");
+            stored.put("S" + i, 1);
+        }
+        cluster.nodes.run(20 * SECOND);
+
+        cluster.restart("n4");
+        cluster.nodes.run(90 * SECOND);
+        assertThat(node("n4").singleReplicaStreams()).isZero();
+
+        ask("DRAIN", "n1");
+        cluster.nodes.run(60 * SECOND);
+        assertThat(node("n1").drain()).isEqualTo("drained");
+        assertNothingLost();
+    }
+
+    @Test
     void aLostNodeLosesItsReplicasAndItsVoteButNotItsSingleStreams() {
         form(3, 1 << 30);
         create(3, 3);

@@ -67,7 +67,7 @@ public final class Archiver implements LeaderTask {
             return;
         }
         ArchivePolicy policy = ArchivePolicy.of(stream.config());
-        if (!policy.enabled() && !stream.archive().exists()) {
+        if (!policy.enabled() && !stream.archive().exists() && stream.archive().archivedAtSource() == 0) {
             removed(stream);
             return;
         }

@@ -36,6 +36,9 @@ final class Epoch {
         }
     }
 
+    /** All streams of a group wait for its probe, so probes do not queue behind an account's jobs. */
+    private static final String PROBE_QUEUE = "";
+
     final ArchiveContext context;
     final StreamMachine stream;
 
@@ -121,7 +124,7 @@ final class Epoch {
             Probe.write(context.archive().objects(), name);
             return null;
         };
-        run(() -> write, (_, failure) -> {
+        run(PROBE_QUEUE, () -> write, (_, failure) -> {
             if (failure != null || ended()) {
                 finish.accept(failure);
             } else {
@@ -132,13 +135,17 @@ final class Epoch {
 
     /** See {@link ArchiveJobs#run}. A job whose turn comes after the epoch's end fails without running. */
     <T> void run(Callable<Callable<T>> prepare, BiConsumer<T, Throwable> done) {
+        run(stream.account(), prepare, done);
+    }
+
+    private <T> void run(String queue, Callable<Callable<T>> prepare, BiConsumer<T, Throwable> done) {
         Callable<Callable<T>> unlessEnded = () -> {
             if (ended()) {
                 throw new CancellationException();
             }
             return prepare.call();
         };
-        context.jobs().run(stream.account(), group.loopContext(), unlessEnded, done.andThen((_, _) -> wake.run()));
+        context.jobs().run(queue, group.loopContext(), unlessEnded, done.andThen((_, _) -> wake.run()));
     }
 
     void propose(byte[] body, Runnable accepted) {

@@ -33,7 +33,7 @@ final class StreamArchiver {
         newEpoch();
         timer = group.loop().schedule(ArchiveContext.SECOND, this::tick);
         stream.archive().watch(() -> {
-            if (!woken && !blocked && uploads.overflows(policy())) {
+            if (!woken && !blocked && uploads.isDueBySize(policy())) {
                 wake();
             }
         });
@@ -86,9 +86,7 @@ final class StreamArchiver {
         if (stream.failure() != null || group.streams().diverged(stream.id())) {
             epoch.end();
         }
-        if (epoch.ended()
-                || planning.waiting()
-                || (group.clustered() && !group.assignments().clusterArchives())) {
+        if (epoch.ended() || planning.waiting() || !group.canArchive()) {
             return;
         }
         try {
@@ -96,7 +94,7 @@ final class StreamArchiver {
             uploads.step(policy());
             rewrites.step();
             planning.succeeded();
-            blocked = uploads.overflows(policy());
+            blocked = uploads.isDueBySize(policy());
         } catch (StorageException e) {
             planning.failed(e);
         }

@@ -41,9 +41,17 @@ final class Uploads {
         this.lastStart = epoch.context.steady() - pause;
     }
 
-    /** Whether an upload is due by size. Constant time. */
-    boolean overflows(ArchivePolicy policy) {
-        return policy.localBytes() > 0 && waitingBytes() > policy.localBytes() && hasRoom();
+    /** Constant time. */
+    boolean isDueBySize(ArchivePolicy policy) {
+        return (overflows(policy) || (trailsSource() && waitingBytes() >= MAX_OBJECT_BYTES)) && hasRoom();
+    }
+
+    private boolean overflows(ArchivePolicy policy) {
+        return policy.localBytes() > 0 && waitingBytes() > policy.localBytes();
+    }
+
+    private boolean trailsSource() {
+        return lastTaken() < map.archivedAtSource();
     }
 
     private long waitingBytes() {
@@ -57,17 +65,29 @@ final class Uploads {
     }
 
     void step(ArchivePolicy policy) {
-        boolean started = policy.enabled();
+        boolean started = policy.enabled() || trailsSource();
         while (started
                 && waitingBytes() > 0
                 && hasRoom()
                 && epoch.context.mayUpload().test(epoch.stream)) {
-            started = overflows(policy) ? startBySize(policy) : policy.after() != null && startByAge(policy);
+            started = overflows(policy)
+                    ? startBySize(policy)
+                    : (trailsSource() && startAsAtSource()) || (policy.after() != null && startByAge(policy));
         }
     }
 
     private boolean startBySize(ArchivePolicy policy) {
-        return epoch.prepare() && start(endOf(Math.min(MAX_OBJECT_BYTES, policy.localBytes() / 2)));
+        long bytes = Math.max(policy.localBytes() / 2, waitingBytes() - policy.localBytes());
+        return epoch.prepare() && start(endOf(Math.min(MAX_OBJECT_BYTES, bytes)));
+    }
+
+    /** Archives what the source of a move had archived, once a full object or all of it has arrived. */
+    private boolean startAsAtSource() {
+        long last = map.archivedAtSource();
+        return (waitingBytes() >= MAX_OBJECT_BYTES || store.state().lastSequence() >= last)
+                && nextMessage() <= last
+                && epoch.prepare()
+                && start(Math.min(last, endOf(MAX_OBJECT_BYTES)));
     }
 
     private boolean startByAge(ArchivePolicy policy) {
@@ -91,10 +111,12 @@ final class Uploads {
         return start(Math.clamp(store.sequenceAt(cutoff + 1) - 1, first, endOf(MAX_OBJECT_BYTES)));
     }
 
+    private long lastTaken() {
+        return inFlight.isEmpty() ? map.lastSequence() : inFlight.getLast().last();
+    }
+
     private long nextMessage() {
-        long taken =
-                inFlight.isEmpty() ? map.lastSequence() : inFlight.getLast().last();
-        return store.nextSequence(SubjectFilter.ALL, taken + 1);
+        return store.nextSequence(SubjectFilter.ALL, lastTaken() + 1);
     }
 
     private long endOf(long bytes) {

@@ -67,6 +67,11 @@ public interface GroupContext {
         return !clustered() || assignments().clusterUpToDate();
     }
 
+    /** Whether this node has an object store, and every node knows the archive's records. */
+    default boolean canArchive() {
+        return options().archive() != null && (!clustered() || assignments().clusterArchives());
+    }
+
     boolean isStopped();
 
     /** Whether the node has room for more messages. */

@@ -130,7 +130,7 @@ final class Importer implements LeaderTask {
         } else {
             await(
                     fetched != null && fetched.after == sequence ? fetched.answer : fetch(sequence),
-                    answer -> messages(Page.decode(answer)));
+                    answer -> messages(stream, Page.decode(answer)));
         }
     }
 
@@ -177,7 +177,8 @@ final class Importer implements LeaderTask {
         }));
     }
 
-    private void messages(Page page) {
+    private void messages(StreamMachine stream, Page page) {
+        group.streams().archiveAsAtSource(stream, page.archived());
         if (page.messages().length > 0) {
             // The fence follows a page that is at the end, so nothing that was read before it counts after it.
             if (!page.atEnd() && page.last() > 0) {

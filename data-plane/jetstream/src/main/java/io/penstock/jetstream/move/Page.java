@@ -8,7 +8,7 @@ import java.util.Arrays;
  * The answer to a request for a moving stream's messages. A request that names a size gets this header before them:
  *
  * <pre>
- *   0 | last sequence | whether the source has no more
+ *   0 | last sequence | flags | last archived sequence, if flagged
  * </pre>
  *
  * Older nodes name no size and send no header. No message has sequence 0, so the first byte tells the two forms apart.
@@ -16,30 +16,35 @@ import java.util.Arrays;
  * @param messages the body of an {@code IMPORT} record
  * @param last the sequence of the last message; 0 if the source did not say
  * @param atEnd whether the source had no further message
+ * @param archived the last sequence in the source's archive; 0 for none, as always below cluster version 5
  */
-record Page(byte[] messages, long last, boolean atEnd) {
+record Page(byte[] messages, long last, boolean atEnd, long archived) {
     /** Older nodes always ask for and send this size. */
     static final int MIN_BYTES = 256 << 10;
 
     static final int MAX_BYTES = 2 << 20;
 
+    private static final int AT_END = 1;
+    private static final int ARCHIVED = 2;
+
     byte[] encode() {
-        return new ByteWriter(messages.length + 12)
-                .u8(0)
-                .varint(last)
-                .bool(atEnd)
-                .raw(messages, 0, messages.length)
-                .toBytes();
+        ByteWriter out = new ByteWriter(messages.length + 22).u8(0).varint(last);
+        out.u8((atEnd ? AT_END : 0) | (archived > 0 ? ARCHIVED : 0));
+        if (archived > 0) {
+            out.varint(archived);
+        }
+        return out.raw(messages, 0, messages.length).toBytes();
     }
 
     static Page decode(byte[] answer) {
         if (answer.length == 0 || answer[0] != 0) {
-            return new Page(answer, 0, answer.length < MIN_BYTES);
+            return new Page(answer, 0, answer.length < MIN_BYTES, 0);
         }
         ByteReader in = new ByteReader(answer);
         in.skip(1);
         long last = in.varint();
-        boolean atEnd = in.bool();
-        return new Page(Arrays.copyOfRange(answer, in.position(), answer.length), last, atEnd);
+        int flags = in.u8();
+        long archived = (flags & ARCHIVED) == 0 ? 0 : in.varint();
+        return new Page(Arrays.copyOfRange(answer, in.position(), answer.length), last, (flags & AT_END) != 0, archived);
     }
 }

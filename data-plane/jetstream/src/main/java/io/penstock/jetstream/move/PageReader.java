@@ -104,6 +104,7 @@ final class PageReader {
 
     private void complete(boolean atEnd) {
         archive.release();
-        result.complete(new Page(out.toBytes(), last, atEnd));
+        long archived = stream.archivedBytes() > 0 ? stream.archive().lastSequence() : 0;
+        result.complete(new Page(out.toBytes(), last, atEnd, archived));
     }
 }

@@ -302,6 +302,14 @@ public final class StreamSet {
         }
     }
 
+    /** Has this leader archive a moving stream as far as its source did, whatever the stream's settings are now. */
+    public void archiveAsAtSource(StreamMachine stream, long sequence) {
+        if (sequence > stream.archive().archivedAtSource()) {
+            stream.archive().archivedAtSource(sequence);
+            listener.streamReconfigured(stream);
+        }
+    }
+
     /** Keeps a stream from answering reads until a copy replaces it. */
     public void markDiverged(long id) {
         if (streams.containsKey(id)) {

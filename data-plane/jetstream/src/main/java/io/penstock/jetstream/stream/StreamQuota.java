@@ -60,14 +60,18 @@ public final class StreamQuota {
         this.stream = stream;
         ArchivePolicy policy = ArchivePolicy.of(stream.machine().config());
         if (policy.localBytes() > 0) {
-            pacer = new ArchivePacer(stream.account(), stream.machine(), policy, stream::owned);
+            pacer = new ArchivePacer(stream.account(), stream.machine(), policy, this::paced);
         }
+    }
+
+    private boolean paced() {
+        return stream.owned() && stream.group().canArchive();
     }
 
     void reconfigured() {
         ArchivePolicy policy = ArchivePolicy.of(stream.machine().config());
         if (pacer == null && policy.localBytes() > 0) {
-            pacer = new ArchivePacer(stream.account(), stream.machine(), ArchivePolicy.NONE, stream::owned);
+            pacer = new ArchivePacer(stream.account(), stream.machine(), ArchivePolicy.NONE, this::paced);
         }
         if (pacer != null) {
             pacer.configure(policy);

@@ -36,6 +36,9 @@ public final class ArchiveRequests {
         }
     }
 
+    /** @param incomplete whether a stream cannot be opened, so that any other folder may be its archive */
+    private record Known(Map<String, ObjectNode> byFolder, boolean incomplete) {}
+
     private final GroupHosts hosts;
     private final InternalClient system;
 
@@ -113,25 +116,29 @@ public final class ArchiveRequests {
         }
     }
 
-    private static Map<String, ObjectNode> archives(GroupHost host) {
+    private static Known archives(GroupHost host) {
         Map<String, ObjectNode> byFolder = new HashMap<>();
         host.groups().stream()
                 .flatMap(group -> group.streams().all().stream())
                 .filter(stream -> stream.archive().exists())
                 .forEach(stream -> byFolder.put(stream.archive().folder(), describe(stream)));
-        return byFolder;
+        boolean incomplete = host.groups().stream()
+                .map(HostedGroup::streams)
+                .anyMatch(streams -> streams.incomplete() || !streams.unopened().isEmpty());
+        return new Known(byFolder, incomplete);
     }
 
-    private static ObjectNode page(List<String> folders, List<Map<String, ObjectNode>> byLoop) {
+    private static ObjectNode page(List<String> folders, List<Known> byLoop) {
         Map<String, ObjectNode> known = new HashMap<>();
-        byLoop.forEach(known::putAll);
-        ObjectNode page = JetStreamJson.object();
+        byLoop.forEach(loop -> known.putAll(loop.byFolder()));
+        boolean incomplete = byLoop.stream().anyMatch(Known::incomplete);
+        ObjectNode page = JetStreamJson.object().put("incomplete", incomplete);
         ArrayNode archives = page.putArray("archives");
         ArrayNode unknown = page.putArray("unknown");
         for (String folder : folders) {
             if (known.containsKey(folder)) {
                 archives.add(known.get(folder));
-            } else {
+            } else if (!incomplete) {
                 unknown.add(folder);
             }
         }

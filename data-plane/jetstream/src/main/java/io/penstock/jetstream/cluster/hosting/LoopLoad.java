@@ -165,7 +165,8 @@ final class LoopLoad {
             }
             Sample sample = new Sample(stream.account(), assigned.stream(), own, recent, StreamCopy.mustWait(stream));
             if (assigned.target().isEmpty() && assigned.group().equals(name)) {
-                if (handoverBytes(stream, state) > MAX_HANDOVER_BYTES) {
+                // A stream's move copies its whole archive, while its group's move copies only the indexes.
+                if (handoverBytes(stream, state) > MAX_HANDOVER_BYTES || stream.archivedBytes() > local) {
                     return;
                 }
                 keepTop(largest, sample);

@@ -52,9 +52,10 @@ public final class ArchiveMap {
     private long writtenBytes;
     private long objectsHash;
 
-    /** Local to this replica, as is the watcher. */
+    /** Local to this replica, as are the next two. */
     private long changeIndex;
 
+    private long archivedAtSource;
     private Runnable watcher;
 
     public ArchiveMap(StreamStore store) {
@@ -193,6 +194,15 @@ public final class ArchiveMap {
     /** Every message up to this sequence is archived or deleted. */
     public long lastSequence() {
         return lastSequence;
+    }
+
+    /** The {@link #lastSequence} of a move's source, or 0. Only a leader that imported pages knows it. */
+    public long archivedAtSource() {
+        return archivedAtSource;
+    }
+
+    public void archivedAtSource(long sequence) {
+        archivedAtSource = sequence;
     }
 
     /** How many messages were erased since the archive began. */

@@ -26,7 +26,7 @@ public final class ArchivePacer {
     private final AccountContext account;
     private final StreamMachine machine;
     private final GroupLoop loop;
-    private final BooleanSupplier owned;
+    private final BooleanSupplier active;
     private final ArrayDeque<Write> waiting = new ArrayDeque<>();
 
     private ArchivePolicy policy;
@@ -39,12 +39,12 @@ public final class ArchivePacer {
     private long stalledSince;
     private long lastArchived;
 
-    /** @param owned false once the stream is deleted, moves or has another leader, which ends all waiting */
-    public ArchivePacer(AccountContext account, StreamMachine machine, ArchivePolicy policy, BooleanSupplier owned) {
+    /** @param active false if the stream cannot archive, is deleted, moves or has another leader; no write waits then */
+    public ArchivePacer(AccountContext account, StreamMachine machine, ArchivePolicy policy, BooleanSupplier active) {
         this.account = account;
         this.machine = machine;
         this.loop = account.loopContext().loop();
-        this.owned = owned;
+        this.active = active;
         this.policy = policy;
         this.ceiling = unarchived();
     }
@@ -89,7 +89,7 @@ public final class ArchivePacer {
     }
 
     private boolean hasRoom() {
-        if (!owned.getAsBoolean()) {
+        if (!active.getAsBoolean()) {
             return true;
         }
         long unarchived = unarchived();

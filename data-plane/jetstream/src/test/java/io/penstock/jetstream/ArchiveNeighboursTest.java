@@ -1,0 +1,86 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.ArchiveContents.payload;
+import static io.penstock.jetstream.TestingNodes.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.protocol.jetstream.ArchivePolicy;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Archived streams share their nodes with other streams and with older releases. */
+class ArchiveNeighboursTest {
+    private final TestingNodes nodes = new TestingNodes(35);
+
+    private void create(String name) {
+        nodes.create(name, Stored.json("'metadata':{'penstock.archive_after':'1s'}"));
+    }
+
+    private void publish(String name, int first, int last) {
+        for (int i = first; i <= last; i++) {
+            assertThat(nodes.publish(name, payload(i), "id" + i).path("seq").asInt())
+                    .isEqualTo(i);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aMoveKeepsArchivedMessagesOffTheDiskWhateverTheSettingsAreNow(boolean stopped) throws IOException {
+        create("S");
+        publish("S", 1, 10);
+        nodes.runWithCheckpoints(6);
+        StreamConfig changed = nodes.stream("S").machine().config().toBuilder()
+                .metadata(stopped ? Map.of() : Map.of(ArchivePolicy.LOCAL_BYTES_KEY, "1TiB"))
+                .build();
+        nodes.assign("S", changed, TestingNodes.GROUP, "");
+        nodes.cluster.run(SECOND);
+        publish("S", 11, 15);
+
+        nodes.move("S", TestingNodes.OTHER);
+        nodes.runWithCheckpoints(6);
+
+        assertThat(nodes.group("S")).isEqualTo(TestingNodes.OTHER);
+        StreamMachine moved = nodes.stream("S").machine();
+        assertThat(moved.archive().lastSequence()).isEqualTo(10);
+        assertThat(ArchiveContents.readable(moved)).hasSize(15);
+    }
+
+    /** A metadata leader of the last release accepts any metadata. */
+    @Test
+    void anAllowanceStopsNoPublisherWhileTheClusterCannotArchive() {
+        nodes.ofLastRelease.add(nodes.follower());
+        nodes.create("S", Stored.json("'metadata':{'penstock.local_bytes':'1024'}"));
+
+        publish("S", 1, 12);
+
+        assertThat(nodes.objects.names()).isEmpty();
+    }
+
+    @Test
+    void theProbeOfAGroupDoesNotWaitBehindOneAccountsUploads() {
+        List<String> names = List.of("A", "B", "C", "D");
+        names.forEach(this::create);
+        String follower = nodes.follower();
+        nodes.crash(follower, false);
+        publish("A", 1, 1);
+        nodes.cluster.run(20 * SECOND);
+        TestingNodes.Node leader = nodes.awaitLeader();
+        List<Runnable> started = new ArrayList<>();
+        leader.loops.remote = started::add;
+        names.forEach(name -> nodes.publish(name, "x", "next"));
+        nodes.cluster.run(4 * SECOND);
+        assertThat(started).hasSize(4);
+
+        nodes.restart(follower);
+        nodes.cluster.run(4 * SECOND);
+
+        assertThat(started).hasSize(5);
+    }
+}
