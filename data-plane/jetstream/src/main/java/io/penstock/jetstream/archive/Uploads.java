@@ -10,7 +10,6 @@ import java.util.concurrent.TimeUnit;
 /** Uploads the messages that are due, several objects at a time, and commits them in order. Owned by the loop. */
 final class Uploads {
     static final long MAX_OBJECT_BYTES = 64L << 20;
-    static final int MAX_OBJECTS = 1 << 20;
     private static final int MAX_IN_FLIGHT = 3;
     private static final long MAX_PAUSE_NANOS = 3600 * ArchiveContext.SECOND;
 
@@ -20,6 +19,7 @@ final class Uploads {
     private final StreamStore store;
     private final ArchiveMap map;
     private final Backoff backoff;
+    private final int maxObjects;
     private final ArrayDeque<Range> inFlight = new ArrayDeque<>(MAX_IN_FLIGHT);
     private long bytesInFlight;
 
@@ -38,6 +38,7 @@ final class Uploads {
         this.store = epoch.stream.store();
         this.map = epoch.stream.archive();
         this.backoff = new Backoff(epoch.context, epoch.stream, "upload");
+        this.maxObjects = epoch.context.group().options().archiveObjects();
         this.lastStart = epoch.context.steady() - pause;
     }
 
@@ -61,7 +62,7 @@ final class Uploads {
     private boolean hasRoom() {
         return inFlight.size() < (backoff.failing() ? 1 : MAX_IN_FLIGHT)
                 && !backoff.waiting()
-                && map.objects().size() + inFlight.size() < MAX_OBJECTS;
+                && map.objects().size() + inFlight.size() < maxObjects;
     }
 
     void step(ArchivePolicy policy) {
@@ -169,7 +170,7 @@ final class Uploads {
     }
 
     boolean failing() {
-        return backoff.failing() || map.objects().size() >= MAX_OBJECTS;
+        return backoff.failing() || map.objects().size() >= maxObjects;
     }
 
     void cancel() {
