@@ -1,7 +1,9 @@
 package io.penstock.movein.plan;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.protocol.jetstream.ArchivePolicy;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -83,15 +85,31 @@ final class AccountRoom {
 
     private Need add(JsonNode stream, int replicas, long consumers) {
         Need need = needs.computeIfAbsent(tier(replicas), _ -> new Need());
-        double bytes = (double) (tiered ? 1 : replicas)
-                * Math.max(
-                        stream.at("/config/max_bytes").asLong(),
-                        stream.at("/state/bytes").asLong());
+        double bytes = (double) (tiered ? 1 : replicas) * (double) bytesPerReplica(stream);
         need.streams++;
         need.consumers += consumers;
         need.memory += inMemory(stream) ? bytes : 0;
         need.storage += inMemory(stream) ? 0 : bytes;
         return need;
+    }
+
+    /** A stream that archives reserves nothing. Only Penstock reports {@code local_bytes}. */
+    private static long bytesPerReplica(JsonNode stream) {
+        ArchivePolicy archive = archivePolicy(stream);
+        long expected = Math.min(stream.at("/state/bytes").asLong(), archive.maxUnarchivedBytes());
+        long reserved = archive.enabled() ? 0 : stream.at("/config/max_bytes").asLong();
+        return Math.max(reserved, stream.at("/state/local_bytes").asLong(expected));
+    }
+
+    private static ArchivePolicy archivePolicy(JsonNode stream) {
+        Map<String, String> metadata = new HashMap<>();
+        stream.at("/config/metadata").properties().forEach(entry -> metadata.put(entry.getKey(), entry.getValue().asText()));
+        try {
+            return ArchivePolicy.parse(metadata);
+        } catch (IllegalArgumentException unreadable) {
+            // The target refuses the value by name when the configuration is tested.
+            return ArchivePolicy.NONE;
+        }
     }
 
     private static boolean inMemory(JsonNode stream) {

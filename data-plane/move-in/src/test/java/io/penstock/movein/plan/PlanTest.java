@@ -46,6 +46,20 @@ class PlanTest {
     }
 
     @Test
+    void countsOnlyTheLocalBytesOfStreamsThatArchive() {
+        String info = "{'created':'2026-01-01T00:00:00Z','state':{'bytes':9000%s},'config':{'name':'%s',"
+                + "'retention':'limits','num_replicas':1,'max_bytes':99000,'metadata':{'penstock.local_bytes':'1KiB'}}}";
+        Side origin = side("2.12.1", "{}", TestingJson.of(info.formatted("", "NEW")));
+        JsonNode present = TestingJson.of(info.formatted(",'local_bytes':52", "OLD"));
+        assertThat(Plan.of(origin, side("2.15.0", "{'limits':{'max_storage':2100}}", present), ALL)
+                        .obstacles())
+                .isEmpty();
+        assertThat(Plan.of(origin, side("2.15.0", "{'limits':{'max_storage':2099}}", present), ALL)
+                        .obstacles())
+                .hasSize(1);
+    }
+
+    @Test
     void warnsOfWhatAMinimumOfReplicasWouldNeed() {
         Plan plan = Plan.of(
                 side("2.12.1", "{}", stream("S", "'num_replicas':1")),
