@@ -104,6 +104,22 @@ class AccountPolicyTest {
     }
 
     @Test
+    void onlyTheControlPlaneEndsArchivingInAManagedAccount() {
+        TestingNode node = new TestingNode().withArchive();
+        node.limits = TestingNode.UNLIMITED.withPolicy(1, true).withArchive(-1);
+        node.start().createStream("S", "\"metadata\":{\"penstock.archive_after\":\"7d\"}");
+        String after = "/config/metadata/penstock.archive_after";
+        String plain = "{\"name\":\"S\"}";
+        String changed = "{\"name\":\"S\",\"metadata\":{\"penstock.archive_after\":\"1d\"}}";
+
+        assertThat(node.api("STREAM.UPDATE.S", plain).at(after).asText()).isEqualTo("7d");
+        assertThat(node.api("STREAM.UPDATE.S", changed).at(after).asText()).isEqualTo("1d");
+        JsonNode ended = manage(node, "STREAM.UPDATE.S", plain);
+        assertThat(error(ended)).isZero();
+        assertThat(ended.at(after).asText()).isEmpty();
+    }
+
+    @Test
     void aClientEndsProtectionInAnAccountThatNobodyManages() {
         TestingNode node = new TestingNode().start();
         node.createStream("S", PROTECTED);

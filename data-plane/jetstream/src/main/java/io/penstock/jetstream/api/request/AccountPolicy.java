@@ -24,8 +24,7 @@ public final class AccountPolicy {
             for (MetadataFlag flag : MetadataFlag.values()) {
                 config = flag.inherit(existing, config);
             }
-            config = MetadataFlag.inherit(ArchivePolicy.AFTER_KEY, existing, config);
-            config = MetadataFlag.inherit(ArchivePolicy.LOCAL_BYTES_KEY, existing, config);
+            config = withArchive(existing, config);
         }
         return config;
     }
@@ -33,7 +32,18 @@ public final class AccountPolicy {
     public static StreamConfig update(ApiCall call, StreamConfig before, StreamConfig asked) {
         MetadataFlag.check(asked);
         StreamConfig config = DeletionProtection.keep(call, before, withReplicas(call.account(), before, asked));
+        // An application that declares its stream at each start does not know what was set in the console.
+        if (DeletionProtection.managed(call)
+                && !call.management()
+                && ArchivePolicy.of(before).enabled()) {
+            config = withArchive(before, config);
+        }
         return withPromotion(call.account(), before, config, Promotion.isMadeBy(before, asked));
+    }
+
+    private static StreamConfig withArchive(StreamConfig existing, StreamConfig asked) {
+        StreamConfig config = MetadataFlag.inherit(ArchivePolicy.AFTER_KEY, existing, asked);
+        return MetadataFlag.inherit(ArchivePolicy.LOCAL_BYTES_KEY, existing, config);
     }
 
     /** Only the server sets a promotion, because it takes subjects away from a stream of another region. */

@@ -37,7 +37,7 @@ public final class DeletionProtection {
     }
 
     /** An account whose limits are gone has just lost JetStream; its streams stay protected. */
-    private static boolean managed(ApiCall call) {
+    static boolean managed(ApiCall call) {
         return call.account().limits() == null || call.account().limits().managed();
     }
 }
