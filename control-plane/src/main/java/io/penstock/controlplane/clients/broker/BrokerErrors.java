@@ -27,6 +27,9 @@ final class BrokerErrors {
         if (code == 10194 && said.contains("region")) {
             return of(ErrorCode.UNAVAILABLE, "The broker says: " + said + ". Try again when it is back.");
         }
+        if (said.contains("the archive is unavailable") || said.contains("uploads to the archive have stalled")) {
+            return of(ErrorCode.UNAVAILABLE, "The broker says: " + said + ".");
+        }
         return switch (code) {
             case 10058 -> of(ErrorCode.ALREADY_EXISTS, "A stream of this name exists with another configuration.");
             case 10105, 10148 -> of(ErrorCode.ALREADY_EXISTS, "A consumer of this name exists already.");
@@ -49,7 +52,7 @@ final class BrokerErrors {
                                 ErrorCode.BROKER_REJECTED,
                                 "The organisation is restricted: " + said + ". Its Limits page says how to lift that.")
                         : noRoom(said, "Delete messages or streams that you do not need.");
-            case 10047 -> overLimitOrNodesFull("storage_bytes", said);
+            case 10047 -> overLimitOrNodesFull(said.contains("archive_bytes") ? "archive_bytes" : "storage_bytes", said);
             case 10028 -> overLimitOrNodesFull("memory_bytes", said);
             case 10027 -> overLimit("streams", said, "Delete a stream or bucket");
             case 10026 -> overLimit("consumers", said, "Delete a consumer, check the stream's max_consumers");

@@ -3,6 +3,7 @@ package io.penstock.controlplane.clients.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -31,6 +32,16 @@ class BrokerErrorsTest {
         assertThat(refusal(10047, "insufficient storage resources available"))
                 .hasMessageContaining("the nodes lack the space")
                 .hasMessageNotContaining("raise");
+    }
+
+    @Test
+    void anArchiveOutageIsRetryableAndAFullArchiveNamesItsLimit() {
+        assertThat(refusal(10051, "message cannot be read from storage: the archive is unavailable").code())
+                .isEqualTo(ErrorCode.UNAVAILABLE);
+        assertThat(refusal(10047, "no storage: uploads to the archive have stalled; try again later").code())
+                .isEqualTo(ErrorCode.UNAVAILABLE);
+        assertThat(refusal(10047, "no storage: the account's archive_bytes limit is reached; delete messages").params())
+                .containsEntry("limit", "archive_bytes");
     }
 
     private static ProblemException refusal(int code, String description) {
