@@ -52,7 +52,8 @@ export function ArchiveRows({
   const replicas = Number(form.replicas);
   const limit = account.limits.archive_bytes ?? 0;
   const used = account.usage?.archive_bytes ?? 0;
-  if (limit === 0) return <Row label="Account archive" value="none" note="raise the limit under Settings" />;
+  if (limit === 0)
+    return <Row label="Account archive" value="none" note="raise it under Settings, on a plan that has an archive" />;
   const room = limit < 0 ? Infinity : limit - used + (state?.archived_bytes ?? 0);
   return (
     <>

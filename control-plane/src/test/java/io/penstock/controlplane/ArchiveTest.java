@@ -89,6 +89,27 @@ class ArchiveTest extends PlanTest {
         awaitTag(tenant, GIB);
     }
 
+    @Test
+    void anAccountWithoutAnArchiveFollowsAnUnlimitedPlanAndBack() {
+        Tenant tenant = Tenant.signedUp(base, "archive-follows");
+        assertThat(used(tenant, LIMIT)).isZero();
+
+        moveTo(tenant, "unlimited", -1);
+        awaitTag(tenant, -1);
+
+        moveTo(tenant, "small", GIB);
+        awaitTag(tenant, GIB);
+    }
+
+    private void moveTo(Tenant tenant, String plan, long archiveBytes) {
+        plans.change(tenant.org(), entitlement -> {
+            entitlement.withObject("plan").put("key", plan);
+            entitlement.withObject("limits").put(LIMIT, archiveBytes);
+            entitlement.withObject("plan_limits").put(LIMIT, archiveBytes);
+        });
+        feed.refresh(tenant.org());
+    }
+
     private static void asOfAnEarlierRelease(Tenant tenant) throws SQLException {
         PostgresResource.force(
                 "update account set archive_bytes = null, chosen_limits = null where id = '" + tenant.account() + "'");

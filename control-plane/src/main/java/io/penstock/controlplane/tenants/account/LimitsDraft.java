@@ -119,7 +119,7 @@ public final class LimitsDraft {
     private long value(String tier, Limit limit, long unchanged) {
         return slots(limit)
                 .filter(slot -> slot.tier.equals(tier) && slot.amount != slot.before)
-                .mapToLong(slot -> slot.amount / slot.weight())
+                .mapToLong(slot -> Amounts.toWire(slot.amount / slot.weight()))
                 .findFirst()
                 .orElse(unchanged);
     }

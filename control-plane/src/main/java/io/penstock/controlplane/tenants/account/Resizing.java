@@ -24,6 +24,13 @@ public final class Resizing {
     public static void grow(List<LimitsDraft> drafts, Allowance from, Allowance to, Amounts handedOut) {
         Amounts gained = to.plan().above(from.plan());
         Amounts free = to.allowed().above(handedOut);
+        // An unlimited plan raises no other limit, but an archive limit of 0 would keep the feature off.
+        if (gained.get(Limit.ARCHIVE_BYTES) == Amounts.UNLIMITED
+                && to.allowed().get(Limit.ARCHIVE_BYTES) == Amounts.UNLIMITED) {
+            slots(drafts, Limit.ARCHIVE_BYTES).stream()
+                    .filter(slot -> slot.follows && slot.amount == 0)
+                    .forEach(slot -> slot.amount = Amounts.UNLIMITED);
+        }
         for (Limit limit : Limit.values()) {
             if (gained.get(limit) == 0 || gained.get(limit) == Amounts.UNLIMITED) {
                 continue;
