@@ -17,6 +17,7 @@ export const FINDINGS: Record<FindingKind, string> = {
   origin_stalled: 'Stalled mirror or source',
   edge_site_disconnected: 'Disconnected edge site',
   snapshot_failed: 'Failed scheduled snapshot',
+  archive_full: 'Full or nearly full archive',
   redelivery_storm: 'Redelivery storm',
   ack_wait_too_short: 'ack_wait is too short',
   abandoned_consumer: 'Abandoned consumer',

@@ -23,7 +23,8 @@ public enum FindingKind {
     DEAD_LETTERS_REFUSED(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
     ORIGIN_STALLED(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
     EDGE_SITE_DISCONNECTED(Permission.CREDENTIALS_READ, Permission.CREDENTIALS_WRITE),
-    SNAPSHOT_FAILED(Permission.STREAMS_READ, Permission.STREAMS_WRITE);
+    SNAPSHOT_FAILED(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
+    ARCHIVE_FULL(Permission.STREAMS_READ, Permission.STREAMS_WRITE);
 
     private final Permission read;
     private final Permission write;
@@ -47,7 +48,8 @@ public enum FindingKind {
                 || this == DEAD_LETTERS_REFUSED
                 || this == ORIGIN_STALLED
                 || this == EDGE_SITE_DISCONNECTED
-                || this == SNAPSHOT_FAILED;
+                || this == SNAPSHOT_FAILED
+                || this == ARCHIVE_FULL;
     }
 
     @JsonValue

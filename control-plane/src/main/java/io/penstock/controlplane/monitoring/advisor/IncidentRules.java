@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.activity.edge.EdgeSiteStates;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.StreamSample;
+import io.penstock.controlplane.clients.broker.ArchiveSetting;
 import io.penstock.controlplane.clients.broker.ConsumerMetadata;
 import io.penstock.controlplane.monitoring.advisor.Finding.Evidence;
 import io.penstock.controlplane.monitoring.advisor.Finding.Severity;
@@ -18,8 +19,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The findings on work that has stopped: dead letters, stalled origins, failed snapshots and disconnected sites. Pure. */
+/** The findings on work that has stopped: dead letters, stalled origins, failed snapshots, a full archive and lost sites. Pure. */
 final class IncidentRules {
+    private static final double NEARLY_FULL = 0.9;
+
     private final Facts facts;
     private final Duration outageAfter;
 
@@ -30,6 +33,7 @@ final class IncidentRules {
 
     void check(Verdicts verdicts) {
         deadLetters(verdicts);
+        archive(verdicts);
         facts.sample().streams().forEach(stream -> copies(stream, verdicts));
         facts.snapshotRuns().forEach(run -> snapshot(run, verdicts));
         facts.sites()
@@ -149,6 +153,29 @@ final class IncidentRules {
                     "The latest snapshot of " + stream.words() + " was not taken: " + run.error(),
                     List.of(),
                     "Remove the cause before the next run. Earlier snapshots are kept."));
+        }
+    }
+
+    private void archive(Verdicts verdicts) {
+        JsonNode usage = facts.sample().usage();
+        boolean wanted = facts.sample().streams().stream()
+                .anyMatch(stream -> ArchiveSetting.anyIn(stream.info().path("config")));
+        if (!usage.isObject() || (!wanted && !facts.sample().streamsComplete())) {
+            verdicts.undecided(FindingKind.ARCHIVE_FULL);
+            return;
+        }
+        long used = usage.path("archived_bytes").asLong();
+        long limit = usage.path("max_archived_bytes").asLong(-1);
+        if (wanted && limit >= 0 && (double) used >= NEARLY_FULL * (double) limit) {
+            boolean full = used >= limit;
+            verdicts.found(incident(
+                    FindingKind.ARCHIVE_FULL,
+                    full ? Severity.CRITICAL : Severity.WARNING,
+                    Target.account(),
+                    full ? "The archive is full" : "The archive is nearly full",
+                    "At its limit, messages stay on disk. Publishers are refused when there is no more room.",
+                    List.of(Evidence.bytes("Archived", used), Evidence.bytes("Limit", limit)),
+                    "Raise the account's archive limit under Settings, or lower a stream's max_age or max_bytes."));
         }
     }
 

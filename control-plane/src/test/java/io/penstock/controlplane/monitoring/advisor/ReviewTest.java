@@ -318,6 +318,24 @@ class ReviewTest {
     }
 
     @Test
+    void aFillingArchiveIsFoundWhileAStreamArchives() {
+        StreamSample archiving = stream("config:{metadata:{'penstock.archive_after':'1h'}}", "");
+        assertThat(check(archived(899, archiving))).isEmpty();
+        assertThat(check(archived(900, archiving))).containsExactly(FindingKind.ARCHIVE_FULL);
+        assertThat(finding().severity()).isEqualTo(Finding.Severity.WARNING);
+        assertThat(finding().kind().isIncident()).isTrue();
+        check(archived(1000, archiving));
+        assertThat(finding().severity()).isEqualTo(Finding.Severity.CRITICAL);
+        assertThat(check(account(0, archiving))).as("usage not read").containsExactly(FindingKind.ARCHIVE_FULL);
+        assertThat(check(archived(1000, stream("", "")))).isEmpty();
+    }
+
+    private static Sample archived(long bytes, StreamSample stream) {
+        var usage = SampleOf.json("max_archived_bytes:1000,archived_bytes:" + bytes);
+        return new Sample("acct", START, List.of(stream), true, 1, usage, Optional.empty());
+    }
+
+    @Test
     void aStalledOriginIsFoundUntilItCopiesAgain() {
         assertThat(check(source("stalled", 119))).isEmpty();
         assertThat(isWatched(source("stalled", 119))).isTrue();
