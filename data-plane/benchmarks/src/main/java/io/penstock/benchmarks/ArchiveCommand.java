@@ -88,9 +88,12 @@ final class ArchiveCommand implements Callable<Integer> {
             store.delay(Duration.ofMillis(delayMillis));
             measureLocal();
             try (Peaks peaks = new Peaks(nodes.nodes())) {
-                measureArchived(store);
-                atMost("largest store of a node, with its journal, MiB", (double) peaks.diskMib(), DISK_MIB);
-                atMost("largest resident memory of a node, MiB", (double) peaks.residentMib(), MEMORY_MIB);
+                try {
+                    measureArchived(store);
+                } finally {
+                    atMost("largest store of a node, with journal and uploads, MiB", (double) peaks.diskMib(), DISK_MIB);
+                    atMost("largest resident memory of a node, MiB", (double) peaks.residentMib(), MEMORY_MIB);
+                }
             }
             ask("STREAM.DELETE." + STREAM, "");
             await("the deletion of all objects", () -> store.names().isEmpty());
@@ -143,6 +146,7 @@ final class ArchiveCommand implements Callable<Integer> {
         neighbour.take();
         Latencies seeks = seek(stream);
         double besideSeeks = neighbourMillis();
+        System.out.printf("seeks by time take %.0f ms in the median and at most %.0f%n", seeks.at(0.5), seeks.at(1));
         Pass replay = pass("archived replay", mib, () -> stream.replay(leader().port()));
         System.out.println("published and replayed messages have the digest " + stream.digest());
         double steadyMillis = neighbourBesideSteadyWriter();
@@ -166,12 +170,14 @@ final class ArchiveCommand implements Callable<Integer> {
     private Pass pass(String title, long sizeMib, Callable<Double> load) throws Exception {
         neighbour.take();
         long cpu = cluster.cpuNanos();
+        long ownCpu = Proc.cpuNanos(ProcessHandle.current().pid());
         double rate = load.call();
+        ownCpu = Proc.cpuNanos(ProcessHandle.current().pid()) - ownCpu;
         double messages = (double) (sizeMib << 20) / NumberedStream.MESSAGE_BYTES;
         Pass pass = new Pass(rate, (cluster.cpuNanos() - cpu) / 1e3 / messages, neighbourMillis());
         System.out.printf(
-                "%-20s %,7d MiB %,9.0f msg/s %6.1f us CPU/msg, neighbour's p99 %.1f ms%n",
-                title, sizeMib, rate, pass.cpuMicros(), pass.neighbourMillis());
+                "%-20s %,7d MiB %,9.0f msg/s %5.1f us CPU/msg (client and store: %.1f), neighbour's p99 %.1f ms%n",
+                title, sizeMib, rate, pass.cpuMicros(), ownCpu / 1e3 / messages, pass.neighbourMillis());
         return pass;
     }
 

@@ -2,6 +2,8 @@ package io.penstock.benchmarks.process;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -20,12 +22,29 @@ public final class Peaks implements AutoCloseable {
     }
 
     private void sample(Node node) {
-        diskBytes.accumulate(size(node.store().toFile()));
+        diskBytes.accumulate(size(node.store().toFile()) + unlinkedSize(node));
         try {
             residentMib.accumulate(Proc.peakResidentMib(node.pid()));
         } catch (IOException _) {
             // The node is being restarted.
         }
+    }
+
+    /** Files of the store that are deleted but open, such as those of uploads. */
+    private static long unlinkedSize(Node node) {
+        File[] descriptors = new File("/proc/" + node.pid() + "/fd").listFiles();
+        long bytes = 0;
+        for (File descriptor : descriptors == null ? new File[0] : descriptors) {
+            try {
+                Path file = Files.readSymbolicLink(descriptor.toPath());
+                if (file.startsWith(node.store()) && file.toString().endsWith(" (deleted)")) {
+                    bytes += descriptor.length();
+                }
+            } catch (IOException _) {
+                // The file has been closed.
+            }
+        }
+        return bytes;
     }
 
     /** {@code File} ignores what is deleted during the walk. */

@@ -3,6 +3,7 @@ package io.penstock.jetstream.node;
 import io.penstock.consensus.CheckpointPolicy;
 import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.ReplicatedLog;
+import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
@@ -163,6 +164,10 @@ public final class NodeStorage {
             gone.run();
         }
         room.look();
+        if (storeOptions.archive() != null) {
+            MemoryLedger memory = hosts.accounts().memory();
+            storeOptions.archive().borrowFrom(memory.budget() - memory.used());
+        }
     }
 
     /** What is to be done when the store directory is found gone or an fsync has failed; on a thread of its own, which must not wait. */

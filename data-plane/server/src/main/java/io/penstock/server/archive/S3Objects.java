@@ -6,6 +6,7 @@ import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.nio.channels.Channels;
@@ -34,6 +35,7 @@ public final class S3Objects implements ObjectStore {
 
     private final String prefix;
     private final Path spool;
+    private final SpoolRoom room;
     private final Duration timeout;
     private volatile S3Requests requests;
 
@@ -44,6 +46,7 @@ public final class S3Objects implements ObjectStore {
     public S3Objects(ArchiveSettings.Bucket bucket, Path spool, Duration timeout) {
         this.prefix = bucket.prefix();
         this.spool = spool;
+        this.room = new SpoolRoom(spool.toFile()::getUsableSpace);
         this.timeout = timeout;
         this.requests = new S3Requests(bucket, timeout);
     }
@@ -53,9 +56,24 @@ public final class S3Objects implements ObjectStore {
         requests = new S3Requests(bucket, timeout);
     }
 
-    /** S3 needs the length first. An unlinked file provides it without heap, and without multipart uploads to clean up. */
     @Override
     public void put(String name, Content content) throws IOException {
+        int permits;
+        try {
+            permits = room.acquire();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        }
+        try {
+            upload(name, content);
+        } finally {
+            room.release(permits);
+        }
+    }
+
+    /** S3 needs the length first. An unlinked file provides it without heap, and without multipart uploads to clean up. */
+    private void upload(String name, Content content) throws IOException {
         try (FileChannel body = FileChannel.open(
                 spool.resolve("upload-" + UUID.randomUUID()),
                 StandardOpenOption.CREATE_NEW,

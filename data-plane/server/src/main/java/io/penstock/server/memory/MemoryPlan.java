@@ -38,9 +38,9 @@ public record MemoryPlan(long limit, long heap, long direct) {
         return share(12, 8);
     }
 
-    /** Heap for archived messages. It comes out of the unbudgeted third, and only once they are read. */
+    /** Heap for archived messages. The cache also borrows from the unused part of {@link #jetStream}. */
     public long archiveCache() {
-        return share(8, 6);
+        return share(4, 2);
     }
 
     /** Heap for connections and subscriptions. The broker takes half as much again for its caches. */
@@ -87,6 +87,7 @@ public record MemoryPlan(long limit, long heap, long direct) {
                 + "heap " + mebibytes(heap)
                 + " (JetStream " + mebibytes(jetStream())
                 + ", index " + mebibytes(index())
+                + ", archive cache " + mebibytes(archiveCache())
                 + ", subscriptions " + mebibytes(subscriptions())
                 + ", input " + mebibytes(input())
                 + "); direct " + mebibytes(direct)

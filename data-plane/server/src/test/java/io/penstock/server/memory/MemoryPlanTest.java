@@ -14,7 +14,7 @@ class MemoryPlanTest {
     void budgetsLeaveThreeTenthsOfTheHeapFree(long heapMebibytes) {
         MemoryPlan plan = new MemoryPlan(0, heapMebibytes * MIB, 80 * MIB);
 
-        assertThat(plan.jetStream() + plan.index() + plan.subscriptions() * 3 / 2 + plan.input())
+        assertThat(plan.jetStream() + plan.index() + plan.archiveCache() + plan.subscriptions() * 3 / 2 + plan.input())
                 .isBetween(plan.heap() / 2, plan.heap() / 10 * 7);
         assertThat(plan.memoryStreams()).isPositive().isLessThan(plan.jetStream());
     }

@@ -96,7 +96,9 @@ final class FrameCache {
         private long bytes;
     }
 
-    final long budget;
+    /** Written under the lock. */
+    volatile long budget;
+
     private final TreeMap<Key, Entry> entries = new TreeMap<>();
     private final Map<String, Share> shares = new HashMap<>();
     private long used;
@@ -104,6 +106,15 @@ final class FrameCache {
 
     FrameCache(long budget) {
         this.budget = Math.max(1, budget);
+    }
+
+    /** Sets the budget and evicts down to it. Entries that are pinned or being fetched stay until a later call. */
+    synchronized void resize(long bytes) {
+        budget = Math.max(1, bytes);
+        for (Entry victim; used > budget && (victim = victim()) != null; ) {
+            entries.remove(victim.key);
+            free(victim);
+        }
     }
 
     synchronized long used() {

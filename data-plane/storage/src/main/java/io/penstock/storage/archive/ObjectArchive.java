@@ -20,10 +20,13 @@ import org.slf4j.LoggerFactory;
 public final class ObjectArchive {
     private static final Logger LOG = LoggerFactory.getLogger(ObjectArchive.class);
 
+    static final long MAX_BORROWED_BYTES = 64 << 20;
+
     public record Figures(long readFailures, long cacheBytes, long cacheBudget) {}
 
     private final CountedObjects objects;
     private final RandomGenerator keys;
+    private final long ownCacheBytes;
     private final FrameCache cache;
     private final FrameFetcher fetcher;
     private final ReadAhead readAhead;
@@ -36,6 +39,7 @@ public final class ObjectArchive {
     public ObjectArchive(ObjectStore objects, long cacheBytes, RandomGenerator keys, Executor readAhead) {
         this.objects = new CountedObjects(objects);
         this.keys = keys;
+        this.ownCacheBytes = cacheBytes;
         this.cache = new FrameCache(cacheBytes);
         this.fetcher = new FrameFetcher(this.objects, cache);
         this.readAhead = new ReadAhead(fetcher, readAhead);
@@ -43,6 +47,11 @@ public final class ObjectArchive {
 
     public CountedObjects objects() {
         return objects;
+    }
+
+    /** Lets the cache borrow a quarter of another budget's unused heap, until the next call. */
+    public void borrowFrom(long unusedBytes) {
+        cache.resize(ownCacheBytes + Math.clamp(unusedBytes / 4, 0, MAX_BORROWED_BYTES));
     }
 
     public Figures figures() {

@@ -117,6 +117,11 @@ final class ReadAhead {
         if (!reserved.isEmpty()) {
             fetcher.frames(table, first, reserved);
         }
+        // Without the next object's table, the scan could send no request for a round trip when it gets there.
+        ArchivedObject next = first == 0 && before > 0 ? ranges.objectOf(object.last() + 1) : null;
+        if (next != null) {
+            var _ = fetcher.table(scan.account, next);
+        }
     }
 
     /** Marks the scan's next frames, reserves consecutive ones that are missing, and returns the first of those. */

@@ -241,6 +241,20 @@ class ObjectArchiveTest {
     }
 
     @Test
+    void theCacheReturnsBorrowedHeapWhenItsOwnerNeedsIt() throws IOException {
+        write(1, 100);
+        archive.borrowFrom(Long.MAX_VALUE);
+        LongStream.rangeClosed(1, 100).forEach(sequence -> get("A", sequence));
+        assertThat(archive.figures().cacheBudget()).isEqualTo(2 * MIB + ObjectArchive.MAX_BORROWED_BYTES);
+        assertThat(archive.figures().cacheBytes()).isGreaterThan(5 * MIB);
+
+        archive.borrowFrom(-MIB);
+
+        assertThat(archive.figures().cacheBytes()).isBetween((long) MIB, 2L * MIB);
+        assertSame(get("A", 1), message(1, PAYLOAD));
+    }
+
+    @Test
     void readsAheadAcrossObjectsButNotForASingleGet() throws IOException {
         Queue<Runnable> tasks = new ArrayDeque<>();
         archive = new ObjectArchive(objects, 8 * MIB, new Random(1), tasks::add);
