@@ -268,8 +268,9 @@ final class ArchiveCommand implements Callable<Integer> {
     }
 
     private void compare(String title, Pass archived, List<Pass> local, double aim) {
-        double ratio = archived.rate() / Spread.of(local, Pass::rate).median();
-        verdict(title + ", archived / local", ratio, "at least " + aim, ratio >= aim);
+        // The nodes still compile during early rounds, so a median would flatter the archive.
+        double ratio = archived.rate() / local.stream().mapToDouble(Pass::rate).max().orElseThrow();
+        verdict(title + ", archived / fastest local", ratio, "at least " + aim, ratio >= aim);
         compareNeighbour(
                 title,
                 archived.neighbourMillis(),
