@@ -74,6 +74,23 @@ class MoveTest {
     }
 
     @Test
+    void aSourceThatHearsLateOfTheEndAnswersNoGet() {
+        nodes.create("S", "\"subjects\":[\"s.>\"]");
+        publish(0, 5);
+        nodes.moveOther(nodes.follower());
+        nodes.lateness.put(nodes.leader().name, 5 * SECOND);
+        nodes.move("S", OTHER);
+        awaitMove(OTHER);
+        publish(5, 6);
+        assertThat(nodes.leader().stream("S").held()).isTrue();
+
+        Inbox box = nodes.inbox();
+        nodes.send("$JS.API.STREAM.MSG.GET.S", box.subject, "{\"seq\":6}");
+        nodes.cluster.run(SECOND);
+        assertThat(box.messages).singleElement().matches(m -> m.payload().contains("\"seq\":6"));
+    }
+
+    @Test
     void aStreamGetsReplicasAndGivesThemUp() {
         nodes.create("S", "\"subjects\":[\"s.>\"]");
         publish(0, 50);

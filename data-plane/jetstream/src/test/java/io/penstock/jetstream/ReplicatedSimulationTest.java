@@ -181,8 +181,7 @@ class ReplicatedSimulationTest {
 
         private void get(Model model) {
             var message = model.acked.ceilingEntry(random.nextLong(model.sent.size() + 1));
-            // A node that has not heard of a move's end answers from the old copy, with or without an archive.
-            if (message != null && nodes.informed() && !model.removed.contains(message.getKey())) {
+            if (message != null && !model.removed.contains(message.getKey())) {
                 JsonNode answer = nodes.api("STREAM.MSG.GET." + model.name, "{\"seq\":" + message.getKey() + "}");
                 TestingArchiveFaults.checkGet(answer, message.getValue());
                 faults.bury();

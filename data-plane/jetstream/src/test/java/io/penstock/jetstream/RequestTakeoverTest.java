@@ -86,6 +86,12 @@ class RequestTakeoverTest {
     }
 
     @Test
+    void answersReadsDuringAMove() {
+        send("$JS.API.STREAM.UPDATE.S", "{\"name\":\"S\",\"subjects\":[\"S.>\"],\"num_replicas\":1," + ATOMIC + "}");
+        assertEachAnsweredOnce(this::read);
+    }
+
+    @Test
     void answersChangesAndAtomicBatchesDuringAMove() {
         send("$JS.API.STREAM.UPDATE.S", "{\"name\":\"S\",\"subjects\":[\"S.>\"],\"num_replicas\":1," + ATOMIC + "}");
 

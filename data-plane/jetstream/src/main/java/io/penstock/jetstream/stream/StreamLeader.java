@@ -296,6 +296,11 @@ public final class StreamLeader implements StreamEvents {
         return ownership.moving();
     }
 
+    /** Whether the target of a move may already have acknowledged writes that this copy lacks. */
+    public boolean mayBeStale() {
+        return ownership.heardElsewhere();
+    }
+
     /** The other group is about to have all, and may hear publishes from then on. */
     public void overlaps() {
         ownership.overlap();

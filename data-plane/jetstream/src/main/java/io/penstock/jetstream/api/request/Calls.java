@@ -67,6 +67,15 @@ public final class Calls {
         return stream;
     }
 
+    /** As {@link #stream}, for a read that must see every acknowledged write. A move's source leaves it to the target. */
+    public static StreamLeader currentStream(ApiCall call, String name) {
+        StreamLeader stream = stream(call, name);
+        if (stream.mayBeStale()) {
+            throw new NotAnsweredHere(null);
+        }
+        return stream;
+    }
+
     /** Whether a request that had to wait may go on with its stream. If not, it gets an error. */
     public static boolean stillLed(ApiCall call, String type, StreamLeader stream) {
         if (stream.equals(call.account().stream(stream.name()))

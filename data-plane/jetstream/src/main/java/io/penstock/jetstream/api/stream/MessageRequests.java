@@ -40,10 +40,10 @@ public final class MessageRequests {
             throw JsError.BAD_REQUEST.raise();
         }
         if (MessageScan.isAsked(call)) {
-            SlicedRequest.start(call, Calls.stream(call, name), new MessageScan(call, request));
+            SlicedRequest.start(call, Calls.currentStream(call, name), new MessageScan(call, request));
             return;
         }
-        SlicedRequest.start(call, Calls.stream(call, name), new MessageSearch(request) {
+        SlicedRequest.start(call, Calls.currentStream(call, name), new MessageSearch(request) {
             @Override
             void answer(StoredMessage message) {
                 found(call, request, message);
