@@ -41,7 +41,8 @@ class ArchiveRestoreWireTest {
         return TestingNode.start(directory, "-c", configuration.toString());
     }
 
-    private static void stream(TestingNode node, String... arguments) throws IOException, InterruptedException {
+    private static String stream(TestingNode node, int exitCode, String... arguments)
+            throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(List.of(
                 TestingNodes.cli().toString(),
                 "--no-context",
@@ -52,7 +53,8 @@ class ArchiveRestoreWireTest {
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         process.getOutputStream().close();
         String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(text).isZero();
+        assertThat(process.waitFor()).as(text).isEqualTo(exitCode);
+        return text;
     }
 
     private long stagedObjects() throws IOException {
@@ -75,11 +77,16 @@ class ArchiveRestoreWireTest {
             for (int i = 1; i <= MESSAGES; i++) {
                 assertThat(client.request("S", payload(i))).doesNotContain("error");
             }
-            stream(node, "backup", "S", backup.toString(), "--no-progress");
+            stream(node, 0, "backup", "S", backup.toString(), "--no-progress");
             assertThat(Files.size(backup.resolve("stream.arc.s2"))).isGreaterThan(17 << 20);
             client.request("$JS.API.STREAM.DELETE.S", "");
 
-            stream(node, "restore", backup.toString(), "--no-progress");
+            // A file in the folder's place makes the store refuse the staged parts.
+            Path obstacle = Files.createFile(directory.resolve("objects/restore"));
+            assertThat(stream(node, 1, "restore", backup.toString(), "--no-progress"))
+                    .contains("the archive is unavailable");
+            Files.delete(obstacle);
+            stream(node, 0, "restore", backup.toString(), "--no-progress");
 
             for (int i = 1; i <= MESSAGES; i++) {
                 assertThat(client.request("$JS.API.DIRECT.GET.S", "{\"no_hdr\":true,\"seq\":" + i + "}"))

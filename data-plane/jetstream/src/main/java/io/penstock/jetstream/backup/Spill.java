@@ -1,5 +1,6 @@
 package io.penstock.jetstream.backup;
 
+import io.penstock.broker.internal.EventIds;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.storage.ArchivedObject;
@@ -16,6 +17,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +40,16 @@ final class Spill {
     private static final int BLOCK_BYTES = 128 << 10;
     private static final long RETRY_NANOS = 10_000_000_000L;
 
+    /** Any node deletes an older spill, since the node with its marker may be lost. */
+    static final long MAX_AGE_NANOS = TimeUnit.DAYS.toNanos(7);
+
+    static final long SWEEP_NANOS = TimeUnit.HOURS.toNanos(6);
+
+    private static final String ROOT = "restore/";
+
+    /** A folder's name begins with the second of its creation. */
+    private static final Pattern FOLDER = Pattern.compile(ROOT + "(\\d{1,12})-\\w{22}/");
+
     private final LoopContext loop;
     private final ObjectArchive archive;
     private final Disk disk;
@@ -48,7 +62,40 @@ final class Spill {
         this.archive = loop.options().archive();
         this.disk = loop.options().disk();
         this.marker = marker;
-        this.folder = "restore/" + marker.getFileName().toString().replace(MARKER_SUFFIX, "/");
+        this.folder = ROOT + marker.getFileName().toString().replace(MARKER_SUFFIX, "/");
+    }
+
+    static Spill create(LoopContext loop, Path directory) {
+        long second = TimeUnit.NANOSECONDS.toSeconds(loop.loop().now());
+        return new Spill(loop, directory.resolve(second + "-" + EventIds.next() + MARKER_SUFFIX));
+    }
+
+    /** Deletes expired spills of all nodes periodically. Any thread. */
+    static void scheduleSweep(LoopContext loop) {
+        var _ = loop.loop().schedule(SWEEP_NANOS, () -> {
+            long cutoff = TimeUnit.NANOSECONDS.toSeconds(loop.loop().now() - MAX_AGE_NANOS);
+            loop.remote(() -> sweep(loop.options().archive().objects(), cutoff), (_, _) -> scheduleSweep(loop));
+        });
+    }
+
+    private static Void sweep(ObjectStore objects, long cutoffSecond) {
+        try {
+            for (String folder : objects.list(ROOT)) {
+                Matcher name = FOLDER.matcher(folder);
+                if (name.matches() && Long.parseLong(name.group(1)) < cutoffSecond) {
+                    empty(objects, folder);
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot delete abandoned restores from the archive yet: {}", e.toString());
+        }
+        return null;
+    }
+
+    private static void empty(ObjectStore objects, String folder) throws IOException {
+        for (String name : objects.list(folder)) {
+            objects.delete(name);
+        }
     }
 
     /** Uploads the next {@code length} bytes of the backup. */
@@ -93,11 +140,8 @@ final class Spill {
     }
 
     private Void delete() {
-        ObjectStore objects = archive.objects();
         try {
-            for (String name : objects.list(folder)) {
-                objects.delete(name);
-            }
+            empty(archive.objects(), folder);
             disk.delete(marker);
             return null;
         } catch (IOException e) {

@@ -36,8 +36,11 @@ public final class Staging {
         this.spills = spills;
     }
 
-    /** Removes what an earlier process left. */
+    /** Removes what an earlier process left, and from now on what lost nodes left in the archive. */
     public static void clear(Disk disk, LoopContext loop) {
+        if (loop.options().archive() != null) {
+            Spill.scheduleSweep(loop);
+        }
         Path directory = loop.options().storeDirectory().resolve(DIRECTORY);
         try {
             for (String name : disk.list(directory)) {
@@ -79,7 +82,7 @@ public final class Staging {
         out.close();
         out = OutputStream.nullOutputStream();
         if (spill == null) {
-            spill = new Spill(loop, file.resolveSibling(EventIds.next() + Spill.MARKER_SUFFIX));
+            spill = Spill.create(loop, file.getParent());
         }
         try (InputStream in = DiskStreams.input(disk.openRead(file))) {
             spill.add(in, fileBytes);
