@@ -14,14 +14,18 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.storage.archive.TestingObjects;
+import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.disk.TestingDisk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three replicas share one archive through changes of leader, moves and damage. */
@@ -141,8 +145,9 @@ class ArchiverClusterTest {
         assertThat(replicas()).isEmpty();
     }
 
-    @Test
-    void aMessageErasedDuringAMoveLeavesTheNewArchive() throws IOException {
+    @ParameterizedTest
+    @ValueSource(longs = {1, 3})
+    void aMessageErasedDuringAMoveLeavesTheNewArchive(long erased) throws IOException {
         create();
         nodes.cluster.run(6 * SECOND);
         StreamMachine source = nodes.stream("S").machine();
@@ -165,33 +170,45 @@ class ArchiverClusterTest {
         target.propose(RecordType.IMPORT, copy.id(), messages.toBytes(), Waiter.NOBODY);
         nodes.cluster.runUntil(() -> copy.archive().lastSequence() == 25, 10 * SECOND);
 
-        nodes.api("STREAM.MSG.DELETE.S", "{\"seq\":3}");
+        List<String> before = objectNames(copy);
+        nodes.api("STREAM.MSG.DELETE.S", "{\"seq\":" + erased + "}");
         target.propose(RecordType.IMPORT_END, copy.id(), StreamCopy.rest(source), Waiter.NOBODY);
         nodes.cluster.run(5 * SECOND);
-        assertThat(ArchiveContents.inObjects(copy, nodes.objects)).hasSize(24).doesNotContain(3L);
+        assertThat(ArchiveContents.inObjects(copy, nodes.objects)).hasSize(24).doesNotContain(erased);
+        sweep();
+        assertThat(nodes.objects.names()).doesNotContain(before.getFirst());
     }
 
+    /** The leader is the first to be damaged, and the first to restart and so lose the message from its memory. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aDamagedSegmentDoesNotStopUploads(boolean onAllReplicas) throws IOException {
+    @CsvSource({"1, 0, 3, 25", "3, 0, 3, 24", "3, 0, 25, 25", "3, 1, 25, 25", "3, 3, 25, 24"})
+    void aDamagedSegmentDoesNotStopUploads(int damaged, int restarted, int sequence, int left) throws IOException {
         nodes.objects.fail();
         create();
         nodes.runWithCheckpoints(1);
-        for (String name : onAllReplicas ? List.copyOf(nodes.nodes.keySet()) : List.of(nodes.leader().name)) {
+        List<String> names = new ArrayList<>(nodes.nodes.keySet());
+        Collections.swap(names, 0, names.indexOf(nodes.leader().name));
+        for (String name : names.subList(0, restarted)) {
+            nodes.crash(name, false);
+            nodes.restart(name);
+        }
+        nodes.awaitLeader();
+        nodes.moveLeader(names.getFirst());
+        for (String name : names.subList(0, damaged)) {
             TestingDisk disk = nodes.disks.get(name);
             for (Path file : disk.files()) {
-                String content = new String(disk.bytes(file), StandardCharsets.ISO_8859_1);
-                if (content.contains("<3>x")) {
-                    disk.overwrite(file, content.replace("<3>x", "<3>y").getBytes(StandardCharsets.ISO_8859_1));
+                byte[] bytes = disk.bytes(file);
+                int at = new String(bytes, StandardCharsets.ISO_8859_1).indexOf(payload(sequence));
+                if (at >= 0) {
+                    // In place, so that the node's open handle sees the damage.
+                    try (DiskFile open = disk.open(file)) {
+                        open.writeFully(ByteBuffer.allocate(1), at);
+                    }
                 }
-            }
-            if (onAllReplicas) {
-                // A message is not lost while a replica has it in memory.
-                nodes.crash(name, false);
-                nodes.restart(name);
             }
         }
         nodes.objects.heal();
-        assertAllArchived(onAllReplicas ? 24 : 25);
+
+        assertAllArchived(left);
     }
 }

@@ -99,7 +99,7 @@ public final class StreamCopy {
             for (long s = store.nextSequence(SubjectFilter.ALL, from);
                     s > 0 && s < end;
                     s = store.nextSequence(SubjectFilter.ALL, s + 1)) {
-                store.remove(s, false);
+                store.remove(s, s <= stream.archive().lastSequence());
                 stream.archive().erased(s);
             }
         }

@@ -327,7 +327,9 @@ final class Compaction {
             return;
         }
         try {
-            if (!(target instanceof HollowBlock)) {
+            if (target instanceof HollowBlock) {
+                target.erasing = old.stream().anyMatch(block -> block.erasedMeanwhile.size() > 0);
+            } else {
                 sources.forEach(this::eraseSince);
             }
         } catch (StorageException e) {

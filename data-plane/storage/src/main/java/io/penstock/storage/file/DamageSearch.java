@@ -2,8 +2,16 @@ package io.penstock.storage.file;
 
 import io.penstock.storage.CorruptRecordException;
 import io.penstock.storage.block.Block;
+import io.penstock.storage.disk.DiskFile;
+import io.penstock.storage.segment.RecordFormat;
+import java.io.EOFException;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.LongStream;
+import java.util.zip.CRC32C;
 
 /** Reads a store's records on its loop to find the damaged ones. */
 final class DamageSearch {
@@ -43,7 +51,9 @@ final class DamageSearch {
             store.context.windows.invalidate(file);
             int count = 0;
             for (int i = file.nextLive(0); i < file.count && count < most; i = file.nextLive(i + 1)) {
-                if (file.isDamaged(i)) {
+                if (file.isInTail(i)) {
+                    restoreFromMemory(file, i);
+                } else if (file.isDamaged(i)) {
                     found.add(file.sequenceAt(i));
                     count++;
                 }
@@ -51,5 +61,39 @@ final class DamageSearch {
         }
         store.requireDirectory();
         return found.build().toArray();
+    }
+
+    /**
+     * Rewrites a record that is intact in memory and differs in its file. Such a message is not lost, but uploads, backups
+     * and copies read only the file.
+     */
+    static void restoreFromMemory(FileBlock block, int ordinal) {
+        int position = block.position(ordinal);
+        int size = (ordinal + 1 < block.count ? block.position(ordinal + 1) : block.length) - position;
+        if (block.packed || position + size > block.flushed || !block.isInMemory(ordinal)) {
+            return;
+        }
+        StoreContext context = block.context;
+        try {
+            boolean inTail = block.isInTail(ordinal);
+            int at = inTail ? block.tail.offset(position) : context.windows.read(block, position, size);
+            byte[] memory = inTail ? block.tail.bytesAt(position) : context.windows.bytes();
+            byte[] stored = new byte[size];
+            DiskFile file = context.handles.get(block.path, false);
+            int read = file.readUpTo(ByteBuffer.wrap(stored), position);
+            if (!Arrays.equals(stored, 0, read, memory, at, at + size)
+                    && RecordFormat.sound(memory, at, size, new CRC32C())) {
+                file.writeFully(ByteBuffer.wrap(memory, at, size), position);
+                block.unforced = true;
+                block.store.touch();
+                if (inTail) {
+                    context.windows.invalidate(block);
+                }
+            }
+        } catch (EOFException | NoSuchFileException e) {
+            // The whole file is lost, so the record has no place.
+        } catch (IOException e) {
+            context.events.writeFailed(block.path.toString(), e);
+        }
     }
 }

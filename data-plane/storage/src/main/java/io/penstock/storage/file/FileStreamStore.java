@@ -502,7 +502,11 @@ public final class FileStreamStore extends BlockStore {
     public boolean isDamaged(long sequence) {
         Block block = blockOf(sequence);
         int ordinal = block == null || archived.covers(block) ? -1 : block.liveOrdinal(sequence);
-        if (ordinal < 0 || !((FileBlock) block).isDamaged(ordinal)) {
+        if (ordinal < 0) {
+            return false;
+        }
+        if (!((FileBlock) block).isDamaged(ordinal)) {
+            DamageSearch.restoreFromMemory((FileBlock) block, ordinal);
             return false;
         }
         requireDirectory();

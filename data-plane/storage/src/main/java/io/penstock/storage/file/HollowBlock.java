@@ -139,10 +139,14 @@ final class HollowBlock extends FileBlock {
         }
     }
 
-    /** The bytes go when the object is rewritten. */
+    /** The payload goes when the object is rewritten, and the subject when this block is. */
     @Override
     public void erase(int ordinal) {
         noteErased(ordinal);
+        erasing = true;
+        if (erasedMeanwhile != null) {
+            erasedMeanwhile.add(sequenceAt(ordinal));
+        }
     }
 
     @Override

@@ -12,6 +12,9 @@ final class Hollowing {
     /** Segments that one checkpoint reads: as many as the journal can hold between two. */
     private static final int MAX_SOURCES = 64;
 
+    /** Of those, hollow ones with an erased subject. They must not crowd out the segments that free space. */
+    private static final int MAX_ERASING = 8;
+
     /** A hollow segment stands for at most this many full ones. */
     private static final int MAX_MERGED = 16;
 
@@ -25,6 +28,7 @@ final class Hollowing {
     private long runBytes;
     private long runIndexBytes;
     private int sources;
+    private int erasing;
     private boolean more;
 
     private Hollowing(FileStreamStore store) {
@@ -54,7 +58,9 @@ final class Hollowing {
         }
         // Whatever becomes of this attempt, a later checkpoint has to look at a full segment again.
         more |= !(block instanceof HollowBlock);
-        if (waits || !(isDue(block) || isSmall(block))) {
+        if (waits
+                || !(isDue(block) || isSmall(block))
+                || (block instanceof HollowBlock && block.erasing && ++erasing > MAX_ERASING)) {
             endRun();
             return;
         }
@@ -76,7 +82,7 @@ final class Hollowing {
     }
 
     private static boolean isDue(FileBlock block) {
-        return !(block instanceof HollowBlock hollow) || hollow.damaged || 2 * block.live < block.count;
+        return !(block instanceof HollowBlock hollow) || hollow.damaged || block.erasing || 2 * block.live < block.count;
     }
 
     private boolean isSmall(FileBlock block) {

@@ -46,7 +46,7 @@ final class ObsoleteFiles {
     private final List<Reader> readers = new ArrayList<>();
 
     void dropped(FileBlock block) {
-        if (block.erasing) {
+        if (block.erasing && !(block instanceof HollowBlock)) {
             shredding.add(block.path);
         }
         if (!letGo(block)) {

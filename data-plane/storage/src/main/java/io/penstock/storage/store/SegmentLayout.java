@@ -66,7 +66,7 @@ record SegmentLayout(Manifest.BlockEntry entry, BlockIndex index) {
                 e.lastTimestamp(),
                 true,
                 e.packed(),
-                e.erasing() || (erased && !e.hollow()),
+                e.erasing() || erased,
                 e.hollow(),
                 words(deleted, e.count()),
                 e.index());

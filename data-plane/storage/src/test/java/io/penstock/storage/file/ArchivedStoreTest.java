@@ -12,11 +12,14 @@ import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.archive.ObjectArchive;
 import io.penstock.storage.block.Block;
+import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.disk.TestingDisk;
+import io.penstock.storage.segment.Outline;
 import io.penstock.storage.segment.SegmentFiles;
 import io.penstock.storage.store.StoreDirectory;
 import io.penstock.storage.store.StoreOptions;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -161,6 +164,42 @@ class ArchivedStoreTest {
         }
         assertThat(store.load(1)).isNull();
         assertThatThrownBy(() -> store.load(3)).isInstanceOf(NotCachedException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEraseRemovesTheSubjectFromIndexAndOutline(boolean restart) throws IOException {
+        append(7);
+        archiveAll();
+        store.remove(2, true);
+        store.beginCheckpoint(1, new byte[0]).write();
+        // This erase comes while the rewrite for the first is not in use yet.
+        store.remove(3, true);
+        store.beginCheckpoint(1, new byte[0]).write();
+        if (restart) {
+            restart(uploader.archive);
+        }
+        settle();
+
+        assertThat(files(".idx")).hasSize(1);
+        assertThat(new String(disk.bytes(files(".idx").getFirst()), UTF_8))
+                .contains("s.4")
+                .doesNotContain("s.2", "s.3");
+        assertThat(files(".otl")).hasSize(1);
+        assertThat(Outline.times(disk.bytes(files(".otl").getFirst()))).containsExactly(10, 40, 50, 60, 70);
+    }
+
+    @Test
+    void aDamagedRecordThatIsStillCachedIsWrittenBackAndUploaded() throws IOException {
+        append(100);
+        store.load(1);
+        store.load(2);
+        try (DiskFile file = disk.open(files(".seg").getFirst())) {
+            file.writeFully(ByteBuffer.allocate(1), 400);
+        }
+        assertThat(store.isDamaged(2)).isFalse();
+        archiveAll();
+        assertAllAnswered();
     }
 
     @Test
