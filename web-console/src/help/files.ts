@@ -17,5 +17,5 @@ export const texts = byPath(
 );
 
 export const images = byPath(
-  import.meta.glob<string>('../../../docs/images/*.png', { query: '?url', import: 'default', eager: true }),
+  import.meta.glob<string>('../../../docs/images/*.{png,svg}', { query: '?url', import: 'default', eager: true }),
 );

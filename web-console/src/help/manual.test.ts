@@ -9,7 +9,7 @@ import { helpForError, helpForRoute, TOPICS } from './topics';
 const pages = readManual(texts);
 
 function hasTarget({ file, hash }: { file: string; hash: string }): boolean {
-  if (file.endsWith('.png')) return images.has(file);
+  if (file.startsWith('docs/images/')) return images.has(file);
   const text = texts.get(file);
   if (text === undefined) return nameOf(file) === null;
   const ids = [...text.matchAll(/^#+ (.*)/gm)].map(([, heading = '']) => headingId(heading));
