@@ -91,7 +91,10 @@ final class ArchiveCommand implements Callable<Integer> {
                 try {
                     measureArchived(store);
                 } finally {
-                    atMost("largest store of a node, with journal and uploads, MiB", (double) peaks.diskMib(), DISK_MIB);
+                    atMost(
+                            "largest store of a node, with journal and uploads, MiB",
+                            (double) peaks.diskMib(),
+                            DISK_MIB);
                     atMost("largest resident memory of a node, MiB", (double) peaks.residentMib(), MEMORY_MIB);
                 }
             }
@@ -269,7 +272,8 @@ final class ArchiveCommand implements Callable<Integer> {
 
     private void compare(String title, Pass archived, List<Pass> local, double aim) {
         // The nodes still compile during early rounds, so a median would flatter the archive.
-        double ratio = archived.rate() / local.stream().mapToDouble(Pass::rate).max().orElseThrow();
+        double ratio =
+                archived.rate() / local.stream().mapToDouble(Pass::rate).max().orElseThrow();
         verdict(title + ", archived / fastest local", ratio, "at least " + aim, ratio >= aim);
         compareNeighbour(
                 title,

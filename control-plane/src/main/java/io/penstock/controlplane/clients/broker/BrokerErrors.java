@@ -52,7 +52,8 @@ final class BrokerErrors {
                                 ErrorCode.BROKER_REJECTED,
                                 "The organisation is restricted: " + said + ". Its Limits page says how to lift that.")
                         : noRoom(said, "Delete messages or streams that you do not need.");
-            case 10047 -> overLimitOrNodesFull(said.contains("archive_bytes") ? "archive_bytes" : "storage_bytes", said);
+            case 10047 ->
+                overLimitOrNodesFull(said.contains("archive_bytes") ? "archive_bytes" : "storage_bytes", said);
             case 10028 -> overLimitOrNodesFull("memory_bytes", said);
             case 10027 -> overLimit("streams", said, "Delete a stream or bucket");
             case 10026 -> overLimit("consumers", said, "Delete a consumer, check the stream's max_consumers");

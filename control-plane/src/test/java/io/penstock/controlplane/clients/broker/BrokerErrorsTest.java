@@ -36,11 +36,14 @@ class BrokerErrorsTest {
 
     @Test
     void anArchiveOutageIsRetryableAndAFullArchiveNamesItsLimit() {
-        assertThat(refusal(10051, "message cannot be read from storage: the archive is unavailable").code())
+        assertThat(refusal(10051, "message cannot be read from storage: the archive is unavailable")
+                        .code())
                 .isEqualTo(ErrorCode.UNAVAILABLE);
-        assertThat(refusal(10047, "no storage: uploads to the archive have stalled; try again later").code())
+        assertThat(refusal(10047, "no storage: uploads to the archive have stalled; try again later")
+                        .code())
                 .isEqualTo(ErrorCode.UNAVAILABLE);
-        assertThat(refusal(10047, "no storage: the account's archive_bytes limit is reached; delete messages").params())
+        assertThat(refusal(10047, "no storage: the account's archive_bytes limit is reached; delete messages")
+                        .params())
                 .containsEntry("limit", "archive_bytes");
     }
 

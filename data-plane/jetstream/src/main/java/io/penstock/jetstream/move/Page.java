@@ -45,6 +45,7 @@ record Page(byte[] messages, long last, boolean atEnd, long archived) {
         long last = in.varint();
         int flags = in.u8();
         long archived = (flags & ARCHIVED) == 0 ? 0 : in.varint();
-        return new Page(Arrays.copyOfRange(answer, in.position(), answer.length), last, (flags & AT_END) != 0, archived);
+        return new Page(
+                Arrays.copyOfRange(answer, in.position(), answer.length), last, (flags & AT_END) != 0, archived);
     }
 }

@@ -21,6 +21,7 @@ public final class UploadPace {
         long unarchived = store.bytes() - store.archivedBytes();
         boolean trails = store.state().lastSequence() <= stream.archive().archivedAtSource();
         return (trails && unarchived >= MAX_TRAILING_BYTES)
-                || unarchived >= ArchivePolicy.of(stream.config()).whileArriving().maxUnarchivedBytes();
+                || unarchived
+                        >= ArchivePolicy.of(stream.config()).whileArriving().maxUnarchivedBytes();
     }
 }

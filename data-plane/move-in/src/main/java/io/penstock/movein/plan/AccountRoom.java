@@ -103,7 +103,9 @@ final class AccountRoom {
 
     private static ArchivePolicy archivePolicy(JsonNode stream) {
         Map<String, String> metadata = new HashMap<>();
-        stream.at("/config/metadata").properties().forEach(entry -> metadata.put(entry.getKey(), entry.getValue().asText()));
+        stream.at("/config/metadata")
+                .properties()
+                .forEach(entry -> metadata.put(entry.getKey(), entry.getValue().asText()));
         try {
             return ArchivePolicy.parse(metadata);
         } catch (IllegalArgumentException unreadable) {

@@ -82,7 +82,10 @@ final class Hollowing {
     }
 
     private static boolean isDue(FileBlock block) {
-        return !(block instanceof HollowBlock hollow) || hollow.damaged || block.erasing || 2 * block.live < block.count;
+        return !(block instanceof HollowBlock hollow)
+                || hollow.damaged
+                || block.erasing
+                || 2 * block.live < block.count;
     }
 
     private boolean isSmall(FileBlock block) {
