@@ -1512,7 +1512,7 @@ export interface paths {
         put?: never;
         /**
          * Mirror a stream in another region
-         * @description The mirror gets the storage, replicas, limits, archive settings and metadata of the stream. Buckets, mirrors, work queues and interest streams are refused with 409. A dry run answers 200.
+         * @description The mirror gets the storage, replicas, limits and archive settings of the stream. Buckets, mirrors, work queues and interest streams are refused with 409. A dry run answers 200.
          */
         post: operations["createRegionMirror"];
         delete?: never;

@@ -82,7 +82,7 @@ public class FailoverResource {
             id = "createRegionMirror",
             summary = "Mirror a stream in another region",
             description =
-                    "The mirror gets the storage, replicas, limits, archive settings and metadata of the "
+                    "The mirror gets the storage, replicas, limits and archive settings of the "
                             + "stream. Buckets, mirrors, work queues and interest streams are refused with 409. A dry run answers 200.",
             parameters = "IdemKey")
     @Returns(status = 201, schema = "Stream", dryRun = "Stream")

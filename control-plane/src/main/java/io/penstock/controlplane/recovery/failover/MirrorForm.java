@@ -52,19 +52,13 @@ final class MirrorForm {
         mirror.put("name", name == null ? originName + "_" + region.toUpperCase(Locale.ROOT) : name);
         COPIED.stream().filter(config::hasNonNull).forEach(field -> mirror.set(field, config.get(field)));
         config.path("metadata").forEachEntry((key, value) -> {
-            if (isCopied(key)) {
+            if (ArchiveSetting.isKey(key)) {
                 mirror.withObjectProperty("metadata").set(key, value);
             }
         });
         mirror.putObject("mirror").put("name", originName);
         mirror.putObject("placement").put("cluster", region);
         return mirror;
-    }
-
-    /** The other keys of the broker and the service describe the origin alone, such as its promotions. */
-    private static boolean isCopied(String metadataKey) {
-        return ArchiveSetting.isKey(metadataKey)
-                || !(metadataKey.startsWith("_nats.") || metadataKey.startsWith("penstock."));
     }
 
     private static void requireMirrorable(JsonNode config) {
