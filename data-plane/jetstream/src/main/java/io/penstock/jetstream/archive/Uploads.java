@@ -42,7 +42,7 @@ final class Uploads {
         this.lastStart = epoch.context.steady() - pause;
     }
 
-    /** Constant time. */
+    /** Whether enough bytes are waiting to start an upload. Constant time. */
     boolean isDueBySize(ArchivePolicy policy) {
         return (overflows(policy) || (trailsSource() && waitingBytes() >= MAX_OBJECT_BYTES)) && hasRoom();
     }

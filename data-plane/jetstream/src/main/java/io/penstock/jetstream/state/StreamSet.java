@@ -302,7 +302,7 @@ public final class StreamSet {
         }
     }
 
-    /** Has this leader archive a moving stream as far as its source did, whatever the stream's settings are now. */
+    /** Records how far a move's source had archived. The target archives up to that sequence regardless of its settings. */
     public void archiveAsAtSource(StreamMachine stream, long sequence) {
         if (sequence > stream.archive().archivedAtSource()) {
             stream.archive().archivedAtSource(sequence);

@@ -12,7 +12,7 @@ final class Hollowing {
     /** Segments that one checkpoint reads: as many as the journal can hold between two. */
     private static final int MAX_SOURCES = 64;
 
-    /** Of those, hollow ones with an erased subject. They must not crowd out the segments that free space. */
+    /** Hollow segments that one checkpoint rewrites to remove erased subjects. The rest of its work frees disk space. */
     private static final int MAX_ERASING = 8;
 
     /** A hollow segment stands for at most this many full ones. */
