@@ -110,6 +110,11 @@
       </dependency>
       <dependency>
         <groupId>io.penstock</groupId>
+        <artifactId>penstock-connector-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.penstock</groupId>
         <artifactId>penstock-statement</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -54,6 +54,10 @@
     </dependency>
     <dependency>
       <groupId>io.penstock</groupId>
+      <artifactId>penstock-connector-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.penstock</groupId>
       <artifactId>penstock-support</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -15,6 +15,7 @@
     <module>protocol</module>
     <module>claims</module>
     <module>statement</module>
+    <module>connector-api</module>
     <module>support</module>
   </modules>
 </project>

@@ -1,0 +1,25 @@
+package io.penstock.connectorapi;
+
+import java.time.Instant;
+import java.util.Map;
+
+/**
+ * The status of an assignment. The control plane ignores a report of another epoch. Counters begin at zero in each epoch.
+ *
+ * @param cause null while nothing fails
+ * @param reason text for the tenant, without secrets, or null
+ * @param lag the messages still to copy, or null if unknown
+ * @param positions replaces the saved positions, unless it is null or empty
+ */
+public record Report(
+        String id,
+        long epoch,
+        ConnectorState state,
+        Cause cause,
+        String reason,
+        Long lag,
+        Instant lastSuccessAt,
+        long copied,
+        long skipped,
+        long deadLettered,
+        Map<String, String> positions) {}

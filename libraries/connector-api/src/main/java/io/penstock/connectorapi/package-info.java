@@ -1,0 +1,2 @@
+/** The messages that the control plane, account-service and the connector workers exchange. */
+package io.penstock.connectorapi;
