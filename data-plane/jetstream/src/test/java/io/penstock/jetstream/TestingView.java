@@ -35,6 +35,11 @@ final class TestingView implements Assignments {
     }
 
     @Override
+    public boolean clusterKnowsSchemas() {
+        return clusterUpToDate();
+    }
+
+    @Override
     public boolean clusterArchives() {
         return clusterUpToDate();
     }

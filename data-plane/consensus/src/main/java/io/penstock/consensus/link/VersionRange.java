@@ -19,8 +19,11 @@ public record VersionRange(int lowest, int highest) {
     /** From this version on, nodes know the records and files of streams that archive to object storage. */
     public static final int ARCHIVING = 5;
 
+    /** From this version on, nodes know the schemas of streams and the producer headers. */
+    public static final int SCHEMAS = 6;
+
     /** What this release supports. */
-    public static final VersionRange SUPPORTED = new VersionRange(FIRST, ARCHIVING);
+    public static final VersionRange SUPPORTED = new VersionRange(FIRST, SCHEMAS);
 
     public VersionRange {
         if (lowest < FIRST || highest < lowest || highest > 255) {

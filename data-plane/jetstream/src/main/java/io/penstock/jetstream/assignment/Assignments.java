@@ -53,6 +53,11 @@ public interface Assignments {
         return false;
     }
 
+    /** Whether the cluster version is 6 or later, so that every node knows schemas and the producer headers. */
+    default boolean clusterKnowsSchemas() {
+        return false;
+    }
+
     /** Whether every node takes a batch's message once if it arrives both directly and forwarded: cluster version 4. */
     default boolean deduplicatesForwardedBatches() {
         return readsChunkedManifests();

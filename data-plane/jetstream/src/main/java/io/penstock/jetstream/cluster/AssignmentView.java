@@ -98,6 +98,11 @@ final class AssignmentView implements Assignments {
     }
 
     @Override
+    public boolean clusterKnowsSchemas() {
+        return state.clusterVersion() >= VersionRange.SCHEMAS;
+    }
+
+    @Override
     public boolean clusterArchives() {
         return state.clusterVersion() >= VersionRange.ARCHIVING;
     }

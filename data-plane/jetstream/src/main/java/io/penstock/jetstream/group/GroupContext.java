@@ -72,6 +72,11 @@ public interface GroupContext {
         return options().archive() != null && (!clustered() || assignments().clusterArchives());
     }
 
+    /** Whether every node knows schemas and the producer headers. */
+    default boolean clusterKnowsSchemas() {
+        return !clustered() || assignments().clusterKnowsSchemas();
+    }
+
     boolean isStopped();
 
     /** Whether the node has room for more messages. */

@@ -131,6 +131,10 @@ final class FastBatch {
         if (part.operation() == Operation.START) {
             replies.flowAck(reply, 0, flow);
         }
+        if (command.refusal() != null) {
+            refused(command, command.refusal());
+            return false;
+        }
         return true;
     }
 
@@ -214,6 +218,7 @@ final class FastBatch {
         FastBatchPart part = next.fast();
         return part.sequence() == last.sequence() + 1
                 && (part.operation() == Operation.APPEND || part.operation() == Operation.COMMIT)
+                && next.refusal() == null
                 && !levelTooHigh(next)
                 && batches.check(next, bytes + next.cost()) == null;
     }

@@ -5,6 +5,7 @@ import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -29,11 +30,13 @@ public final class ForwardedPublishes {
     private record Mark(String subject, String reply, long content) {
         static Mark of(PublishCommand command) {
             byte[] record = command.record();
-            int from = command.headersOffset();
+            byte[] headers = command.publishedHeaders();
+            int from = command.payloadOffset();
             int length = record.length - from;
             CRC32C crc = new CRC32C();
+            crc.update(headers);
             crc.update(record, from, length);
-            int hash = command.headersLength();
+            int hash = Arrays.hashCode(headers);
             for (int i = from; i < record.length; i++) {
                 hash = 31 * hash + record[i];
             }
@@ -87,7 +90,7 @@ public final class ForwardedPublishes {
         if (command.reply() != null) {
             out.latin(command.reply());
         }
-        out.varint(command.headersLength()).raw(record, command.headersOffset(), command.headersLength());
+        out.block(command.publishedHeaders());
         out.varint(command.payloadLength()).raw(record, command.payloadOffset(), command.payloadLength());
     }
 

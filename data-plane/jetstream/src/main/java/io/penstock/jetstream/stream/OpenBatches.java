@@ -47,6 +47,9 @@ final class OpenBatches {
         long bytes;
         long touched;
 
+        /** The first refusal of a message, kept until the publisher asks for an answer. */
+        ApiError refusal;
+
         Batch(String id) {
             this.id = id;
         }
@@ -87,6 +90,9 @@ final class OpenBatches {
         if (batch == null) {
             batch = new Batch(part.id());
             room().opened();
+        }
+        if (batch.refusal == null) {
+            batch.refusal = command.refusal();
         }
         Refusal refusal = within(batch, command, part);
         if (refusal != null) {
@@ -164,6 +170,9 @@ final class OpenBatches {
         }
         if (stored(part) > limits().maxMessages()) {
             return new Refusal(JsError.ATOMIC_PUBLISH_TOO_LARGE_BATCH.of(limits().maxMessages()), Reason.LARGE);
+        }
+        if (batch.refusal != null && (command.reply() != null || part.commit() != Commit.NONE)) {
+            return new Refusal(batch.refusal, null);
         }
         if (part.commit() == Commit.END_OF_BATCH) {
             return null;

@@ -6,14 +6,20 @@ import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.BatchRecord;
 import io.penstock.jetstream.state.CounterUpdates;
 import io.penstock.jetstream.state.PublishResult;
+import io.penstock.jetstream.state.RecordApplier;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.consumer.ProducerSequence;
+import io.penstock.jetstream.state.consumer.ProducerSequences;
 import io.penstock.jetstream.state.counter.Counter;
 import io.penstock.jetstream.state.header.BatchPart;
 import io.penstock.jetstream.state.header.LegacyHeaders;
+import io.penstock.jetstream.state.header.ProducerPart;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.OwnError;
+import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
@@ -42,6 +48,12 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
     /** The fast batch it belongs to, or null. */
     private final FastBatchPart fast;
 
+    /** The message's producer headers, or null. */
+    private final ProducerPart producer;
+
+    /** Set by an early stage of the pipeline. The last stage answers with it, so that batches see refusals in order. */
+    private ApiError refusal;
+
     /** Owned by the loop, as {@link #early}. */
     private boolean met;
 
@@ -60,7 +72,9 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
             long arrival,
             byte[] record,
             int headersOffset,
-            int payloadOffset) {
+            int payloadOffset,
+            ProducerPart producer) {
+        this.producer = producer;
         this.stream = stream;
         this.intake = intake;
         this.arrival = arrival;
@@ -72,7 +86,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
         this.payloadOffset = payloadOffset;
         int headers = payloadOffset - headersOffset;
         boolean ordinary = headers == 0 || LegacyHeaders.agreeWithoutBatch(record, headersOffset, headers);
-        if (!ordinary && !LegacyHeaders.agree(record, headersOffset, headers)) {
+        if (producer == null && !ordinary && !LegacyHeaders.agree(record, headersOffset, headers)) {
             record[0] = (byte) RecordType.PUBLISH_V2.code();
         }
         this.fast = FastBatchPart.of(reply, record, headersOffset, headers);
@@ -101,7 +115,67 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
         if (payload > 0) {
             message.copyPayload(record, payloadAt);
         }
-        return new PublishCommand(stream, intake, message, arrival, record, headersAt, payloadAt);
+        ProducerPart producer = headers == 0 ? null : ProducerPart.of(record, headersAt, headers);
+        if (producer != null && producer.problem() == null) {
+            byte[] stored = producer.stored();
+            record = onceRecord(stream, sequenceOf(producer), subject, stored, record, payloadAt);
+            payloadAt = record.length - payload;
+            headersAt = payloadAt - stored.length;
+        }
+        return new PublishCommand(stream, intake, message, arrival, record, headersAt, payloadAt, producer);
+    }
+
+    /** Encodes a {@link RecordType#PUBLISH_ONCE} whose payload is {@code bytes} from {@code offset} on. */
+    static byte[] onceRecord(
+            StreamWriter stream, ProducerSequence produced, String subject, byte[] headers, byte[] bytes, int offset) {
+        int length = bytes.length - offset;
+        ByteWriter out = new ByteWriter(64 + subject.length() + headers.length + length);
+        produced.write(out.u8(RecordType.PUBLISH_ONCE.code()).varint(stream.id()));
+        return out.latin(subject).block(headers).raw(bytes, offset, length).toBytes();
+    }
+
+    private static ProducerSequence sequenceOf(ProducerPart part) {
+        return new ProducerSequence(part.producer(), part.sequence(), part.previous());
+    }
+
+    /** Refuses the message if it has producer headers that cannot be honoured. */
+    void checkProducer() {
+        if (producer == null) {
+            return;
+        }
+        String problem = batch != null || fast != null ? "a batch cannot have them" : producer.problem();
+        if (problem != null) {
+            refuse(OwnError.PRODUCER_INVALID.of("invalid producer headers: " + problem));
+        } else if (!stream.group().clusterKnowsSchemas()) {
+            refuse(OwnError.CLUSTER_NOT_UPGRADED.of("producer headers need all servers of the cluster to be upgraded"));
+        }
+    }
+
+    /** Whether the stream has already stored this sequence of the message's producer. */
+    boolean isRepeat() {
+        return record[0] == RecordType.PUBLISH_ONCE.code()
+                && stream.machine().features().producers().check(sequenceOf(producer))
+                        == ProducerSequences.Verdict.STORED_BEFORE;
+    }
+
+    public void refuse(ApiError error) {
+        refusal = error;
+    }
+
+    /** Why the message must not be stored, or null. */
+    ApiError refusal() {
+        return refusal;
+    }
+
+    /** The header block as it was published, with the producer headers. */
+    byte[] publishedHeaders() {
+        return producer == null ? Arrays.copyOfRange(record, headersOffset, payloadOffset) : producer.published();
+    }
+
+    /** A producer never sends an acknowledged message again, so its messages are synced in every persist mode. */
+    @Override
+    public boolean async() {
+        return producer == null && Incoming.super.async();
     }
 
     @Override
@@ -194,6 +268,9 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
 
     @Override
     public ApplyResult applyTo(StreamMachine machine, long now, PublishResult scratch) {
+        if (producer != null) {
+            return RecordApplier.applyUnlogged(machine, now, record);
+        }
         machine.publish(now, subject, record, headersOffset, headersLength(), payloadOffset, payloadLength(), scratch);
         return scratch;
     }
@@ -204,6 +281,13 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
             // It moved on meanwhile, and the message follows it.
             stream.park(this);
             return;
+        }
+        if (producer != null
+                && result instanceof PublishResult published
+                && published.error != null
+                && published.error.errCode() == JsError.STREAM_WRONG_LAST_SEQUENCE_CONSTANT.code()) {
+            published.error = OwnError.PRODUCER_OUT_OF_ORDER.of(
+                    "producer sequence " + producer.previous() + " must be stored before " + producer.sequence());
         }
         if (trace != null) {
             traceOutcome(result);

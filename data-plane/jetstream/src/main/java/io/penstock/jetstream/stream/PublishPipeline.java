@@ -6,13 +6,11 @@ import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.PublishResult;
-import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.schedule.Schedule;
 import io.penstock.protocol.binary.ByteReader;
-import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.schedule.TimeZones;
@@ -71,8 +69,12 @@ final class PublishPipeline {
         return PublishCommand.of(writer, publish, message, loop.steady());
     }
 
+    private ApiError refusal(PublishCommand command) {
+        return command.refusal() != null ? command.refusal() : PublishLimits.check(writer, command, command.cost());
+    }
+
     private void preview(PublishCommand command) {
-        ApiError refused = PublishLimits.check(writer, command, command.cost());
+        ApiError refused = refusal(command);
         if (refused != null) {
             command.traceRefusal(refused);
         } else {
@@ -91,6 +93,7 @@ final class PublishPipeline {
         if (command.batch() != null || command.fast() != null) {
             command.traceArrival();
         }
+        command.checkProducer();
         if (command.isOnlyTraced()) {
             preview(command);
             return;
@@ -148,12 +151,7 @@ final class PublishPipeline {
 
     /** See {@link StreamLeader#storeOnce}. */
     void storeOnce(ProducerSequence produced, String subject, byte[] headers, byte[] payload, Consumer<ApiError> done) {
-        ByteWriter out = new ByteWriter(64 + subject.length() + headers.length + payload.length);
-        produced.write(out.u8(RecordType.PUBLISH_ONCE.code()).varint(writer.id()));
-        byte[] record = out.latin(subject)
-                .block(headers)
-                .raw(payload, 0, payload.length)
-                .toBytes();
+        byte[] record = PublishCommand.onceRecord(writer, produced, subject, headers, payload, 0);
         write(record, record.length + StreamWriter.STORING_OVERHEAD, result -> {
             if (result instanceof PublishResult published) {
                 ApiError error = published.error;
@@ -170,9 +168,14 @@ final class PublishPipeline {
     }
 
     private void publishAlone(PublishCommand command) {
-        ApiError refused = PublishLimits.check(writer, command, command.cost());
+        ApiError refused = refusal(command);
         if (refused == null) {
             writer.write(command);
+        } else if (command.isRepeat()) {
+            // A refusal would tell the producer that a stored message is missing.
+            PublishResult repeat = new PublishResult();
+            repeat.duplicate = true;
+            command.applied(repeat);
         } else {
             command.traceRefusal(refused);
             command.drop();
