@@ -40,6 +40,7 @@ default_plan: free
 
 # The four rates (messages_per_second and so on) hold for each account on each node. One that is left out is unlimited.
 # A version without archive_bytes has no archive, unless its storage is unlimited.
+# connectors and schema_versions can be changed in a sold version too. Left out they are 1 and 100, or unlimited where storage is.
 plans:
   free:
     name: Free
@@ -61,6 +62,8 @@ plans:
           exports: 20
           leaf_nodes: 4
           max_ack_pending: 20000
+          connectors: 1
+          schema_versions: 100
         meters:
           egress_bytes: { included: 50 GB, capped: true }
         dunning: { restrict_after_days: 7, suspend_after_days: 14, pending_deletion_after_days: 44 }
@@ -80,6 +83,8 @@ plans:
           exports: 20
           leaf_nodes: 4
           max_ack_pending: 20000
+          connectors: 1
+          schema_versions: 100
           messages_per_second: 50000
           bytes_per_second: 50 MiB
           api_calls_per_second: 1000
@@ -104,6 +109,8 @@ plans:
           exports: 20
           leaf_nodes: 4
           max_ack_pending: 20000
+          connectors: 1
+          schema_versions: 100
           messages_per_second: 50000
           bytes_per_second: 50 MiB
           api_calls_per_second: 1000
@@ -133,6 +140,8 @@ plans:
           exports: 100
           leaf_nodes: 10
           max_ack_pending: 50000
+          connectors: 5
+          schema_versions: 1000
         meters:
           egress_bytes:
             included: 100 GB
@@ -165,6 +174,8 @@ plans:
           exports: 100
           leaf_nodes: 10
           max_ack_pending: 50000
+          connectors: 5
+          schema_versions: 1000
           messages_per_second: 200000
           bytes_per_second: 200 MiB
           api_calls_per_second: 2500
@@ -202,6 +213,8 @@ plans:
           exports: 100
           leaf_nodes: 10
           max_ack_pending: 50000
+          connectors: 5
+          schema_versions: 1000
           messages_per_second: 200000
           bytes_per_second: 200 MiB
           api_calls_per_second: 2500
@@ -247,6 +260,8 @@ plans:
           exports: 500
           leaf_nodes: 50
           max_ack_pending: 200000
+          connectors: 25
+          schema_versions: 10000
         meters:
           egress_bytes:
             included: 1 TB
@@ -281,6 +296,8 @@ plans:
           exports: 500
           leaf_nodes: 50
           max_ack_pending: 200000
+          connectors: 25
+          schema_versions: 10000
           messages_per_second: 500000
           bytes_per_second: 500 MiB
           api_calls_per_second: 5000
@@ -320,6 +337,8 @@ plans:
           exports: 500
           leaf_nodes: 50
           max_ack_pending: 200000
+          connectors: 25
+          schema_versions: 10000
           messages_per_second: 500000
           bytes_per_second: 500 MiB
           api_calls_per_second: 5000

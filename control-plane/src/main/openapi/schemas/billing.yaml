@@ -13,10 +13,10 @@ Meter:
 
 LimitName:
   type: string
-  description: The first nine are pooled per organisation, the others are ceilings for each account. The last four are rates on
+  description: The first ten are pooled per organisation, the others are ceilings for each account. The last four are rates on
     each node; where limits are given by name, a rate that is left out is unlimited.
-  enum: [accounts, projects, members, connections, storage_bytes, memory_bytes, streams, consumers, archive_bytes,
-    subscriptions, payload_bytes, imports, exports, leaf_nodes, max_ack_pending,
+  enum: [accounts, projects, members, connections, storage_bytes, memory_bytes, streams, consumers, archive_bytes, connectors,
+    subscriptions, payload_bytes, imports, exports, leaf_nodes, max_ack_pending, schema_versions,
     messages_per_second, bytes_per_second, api_calls_per_second, connects_per_second]
 
 StandingState:

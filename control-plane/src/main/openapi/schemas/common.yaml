@@ -124,7 +124,8 @@ TokenScope:
   enum: ['*', '*:read', 'organization:read', 'organization:write', 'members:read', 'members:write', 'service_accounts:read', 'service_accounts:write',
     'audit:read', 'projects:read', 'projects:write', 'accounts:read', 'accounts:write', 'sharing:read', 'sharing:write', 'signing_keys:read',
     'signing_keys:write', 'credentials:read', 'credentials:write', 'streams:read', 'streams:write', 'consumers:read', 'consumers:write',
-    'kv:read', 'kv:write', 'objects:read', 'objects:write', 'messages:read', 'messages:write', 'billing:read', 'billing:write']
+    'kv:read', 'kv:write', 'objects:read', 'objects:write', 'messages:read', 'messages:write', 'billing:read', 'billing:write',
+    'connectors:read', 'connectors:write', 'schemas:read', 'schemas:write']
 
 Impact:
   type: object

@@ -26,7 +26,8 @@ import org.junit.jupiter.api.Test;
 @TestProfile(QuickProfile.class)
 class RowLevelSecurityTest extends ApiTest {
     /** Before sign-in there is no tenant; these are found by unguessable keys alone. The last is Flyway's. */
-    private static final Set<String> WITHOUT_TENANT = Set.of("signup", "login_session", "flyway_schema_history");
+    private static final Set<String> WITHOUT_TENANT =
+            Set.of("signup", "login_session", "used_statement", "flyway_schema_history");
 
     private static final List<String> WITH_ORG = List.of(
             "project",

@@ -11,6 +11,9 @@ public final class Limits {
     /** Optional in the catalogue, because versions were sold before it existed. */
     static final String ARCHIVE = "archive_bytes";
 
+    /** Optional limits with their defaults. They are no part of the sold terms, so they can be set on a sold version. */
+    static final Map<String, Long> ADJUSTABLE = Map.of("connectors", 1L, "schema_versions", 100L);
+
     /** Shared by all accounts of an organisation. */
     public static final List<String> POOLED = List.of(
             "accounts",
@@ -21,11 +24,12 @@ public final class Limits {
             "memory_bytes",
             "streams",
             "consumers",
-            ARCHIVE);
+            ARCHIVE,
+            "connectors");
 
     /** The most that one account may have. */
-    public static final List<String> CEILINGS =
-            List.of("subscriptions", "payload_bytes", "imports", "exports", "leaf_nodes", "max_ack_pending");
+    public static final List<String> CEILINGS = List.of(
+            "subscriptions", "payload_bytes", "imports", "exports", "leaf_nodes", "max_ack_pending", "schema_versions");
 
     /** Those that every plan has. */
     public static final List<String> REQUIRED =
@@ -41,9 +45,13 @@ public final class Limits {
 
     private Limits() {}
 
-    /** The archive limit of a version that names none. */
-    static long impliedArchive(Map<String, Long> limits) {
-        return limits.get("storage_bytes") == UNLIMITED ? UNLIMITED : 0;
+    static boolean isOptional(String name) {
+        return name.equals(ARCHIVE) || ADJUSTABLE.containsKey(name);
+    }
+
+    /** The value of an optional limit in a version that does not name it. */
+    static long implied(String name, Map<String, Long> limits) {
+        return limits.get("storage_bytes") == UNLIMITED ? UNLIMITED : ADJUSTABLE.getOrDefault(name, 0L);
     }
 
     /** Whether {@code value} is above {@code limit}. Either may be unlimited. */

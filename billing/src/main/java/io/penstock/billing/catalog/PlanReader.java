@@ -106,8 +106,8 @@ final class PlanReader {
         for (String name : Limits.REQUIRED) {
             if (none) {
                 limits.put(name, Limits.UNLIMITED);
-            } else if (name.equals(Limits.ARCHIVE) && value.optional(name).isEmpty()) {
-                limits.put(name, Limits.impliedArchive(limits));
+            } else if (Limits.isOptional(name) && value.optional(name).isEmpty()) {
+                limits.put(name, Limits.implied(name, limits));
             } else {
                 limits.put(name, limit(value.required(name)));
             }

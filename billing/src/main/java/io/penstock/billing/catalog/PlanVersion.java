@@ -52,7 +52,8 @@ public record PlanVersion(
         Map<String, String> terms = new TreeMap<>();
         limits.forEach((limit, value) -> terms.put("limits." + limit, value.toString()));
         // Terms that earlier releases recorded have no archive limit.
-        terms.remove("limits." + Limits.ARCHIVE, Long.toString(Limits.impliedArchive(limits)));
+        terms.remove("limits." + Limits.ARCHIVE, Long.toString(Limits.implied(Limits.ARCHIVE, limits)));
+        Limits.ADJUSTABLE.keySet().forEach(limit -> terms.remove("limits." + limit));
         if (prices.containsKey(currency)) {
             int digits = Currency.getInstance(currency).getDefaultFractionDigits();
             put(terms, "price." + currency, BigDecimal.valueOf(prices.get(currency), digits));

@@ -56,7 +56,7 @@ class CatalogFileTest {
                 .containsEntry("JPY", 4400L);
         assertThat(book.version("pro", 1).meters().get(PricedMeter.EGRESS).included())
                 .isEqualByComparingTo("1000");
-        assertThat(book.version("unlimited", 1).limits().values()).hasSize(15).containsOnly(Limits.UNLIMITED);
+        assertThat(book.version("unlimited", 1).limits().values()).hasSize(17).containsOnly(Limits.UNLIMITED);
         assertThat(book.version("unlimited", 1).dunning()).isNull();
     }
 
@@ -85,6 +85,24 @@ class CatalogFileTest {
             assertThat(third).isEqualTo(book.version(plan, 2).terms("USD"));
         }
         assertThat(book.version("unlimited", 1).terms("USD")).doesNotContainKey("limits.archive_bytes");
+    }
+
+    @Test
+    void everyVersionHasConnectorsAndSchemasWithoutChangingTheTermsThatWereSold() {
+        String shipped = new String(CatalogFile.shipped(), UTF_8);
+        PriceBook book = parse(shipped).book();
+        PriceBook earlier = parse(shipped.replaceAll(" +(connectors|schema_versions): \\d+\n", ""))
+                .book();
+        for (int version = 1; version <= 3; version++) {
+            assertThat(book.version("pro", version).limits())
+                    .containsEntry("connectors", 25L)
+                    .containsEntry("schema_versions", 10_000L);
+            assertThat(earlier.version("pro", version).limits())
+                    .containsEntry("connectors", 1L)
+                    .containsEntry("schema_versions", 100L);
+            assertThat(book.version("pro", version).terms("USD"))
+                    .doesNotContainKeys("limits.connectors", "limits.schema_versions");
+        }
     }
 
     @Test

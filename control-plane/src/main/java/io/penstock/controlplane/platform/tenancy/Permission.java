@@ -63,7 +63,15 @@ public enum Permission {
     /** See the subscription, usage, invoices, credits, budgets and billing details. */
     BILLING_READ,
     /** Change the plan, budgets and billing details, and pay invoices. */
-    BILLING_WRITE;
+    BILLING_WRITE,
+    /** See connectors and their status, never their secrets. */
+    CONNECTORS_READ,
+    /** Create, change, test and delete connectors. */
+    CONNECTORS_WRITE,
+    /** Read and look up schemas, and check compatibility. */
+    SCHEMAS_READ,
+    /** Register and delete schemas, and configure the registry. */
+    SCHEMAS_WRITE;
 
     private final String code;
 

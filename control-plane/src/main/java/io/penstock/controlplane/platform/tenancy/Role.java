@@ -4,6 +4,7 @@ import static io.penstock.controlplane.platform.tenancy.Permission.ACCOUNTS_READ
 import static io.penstock.controlplane.platform.tenancy.Permission.AUDIT_READ;
 import static io.penstock.controlplane.platform.tenancy.Permission.BILLING_READ;
 import static io.penstock.controlplane.platform.tenancy.Permission.BILLING_WRITE;
+import static io.penstock.controlplane.platform.tenancy.Permission.CONNECTORS_WRITE;
 import static io.penstock.controlplane.platform.tenancy.Permission.CONSUMERS_WRITE;
 import static io.penstock.controlplane.platform.tenancy.Permission.CREDENTIALS_WRITE;
 import static io.penstock.controlplane.platform.tenancy.Permission.KV_WRITE;
@@ -13,6 +14,7 @@ import static io.penstock.controlplane.platform.tenancy.Permission.OBJECTS_WRITE
 import static io.penstock.controlplane.platform.tenancy.Permission.ORGANIZATION_READ;
 import static io.penstock.controlplane.platform.tenancy.Permission.ORGANIZATION_WRITE;
 import static io.penstock.controlplane.platform.tenancy.Permission.PROJECTS_READ;
+import static io.penstock.controlplane.platform.tenancy.Permission.SCHEMAS_WRITE;
 import static io.penstock.controlplane.platform.tenancy.Permission.STREAMS_WRITE;
 
 import java.util.Arrays;
@@ -28,7 +30,7 @@ public enum Role {
     OWNER,
     /** Everything but the organisation itself, and so no owners either. */
     ADMIN,
-    /** Streams, consumers, buckets, payloads and credentials. */
+    /** Streams, consumers, buckets, connectors, schemas, payloads and credentials. */
     DEVELOPER,
     /** Looks, touches nothing, and sees no payload and no audit log. */
     VIEWER,
@@ -46,6 +48,7 @@ public enum Role {
         EnumSet<Permission> developer = EnumSet.copyOf(viewer);
         developer.addAll(EnumSet.of(MESSAGES_READ, MESSAGES_WRITE, CREDENTIALS_WRITE));
         developer.addAll(EnumSet.of(STREAMS_WRITE, CONSUMERS_WRITE, KV_WRITE, OBJECTS_WRITE));
+        developer.addAll(EnumSet.of(CONNECTORS_WRITE, SCHEMAS_WRITE));
         return Map.of(
                 OWNER, Set.copyOf(EnumSet.allOf(Permission.class)),
                 ADMIN, Set.copyOf(EnumSet.complementOf(EnumSet.of(ORGANIZATION_WRITE))),

@@ -127,6 +127,7 @@ public class AccountDeletion {
                                     : "The account is not deleted.")
                     .param("state", row.state);
         }
+        room.requireRestorable(Limit.CONNECTORS, pool.connectorsOf(scope, id));
         pooled.restore(scope, room, row);
         row.state = "active";
         row.deletedAt = null;

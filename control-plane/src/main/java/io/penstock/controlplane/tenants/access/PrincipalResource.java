@@ -207,7 +207,11 @@ public class PrincipalResource {
                                 "messages:read",
                                 "messages:write",
                                 "billing:read",
-                                "billing:write"
+                                "billing:write",
+                                "connectors:read",
+                                "connectors:write",
+                                "schemas:read",
+                                "schemas:write"
                             },
                             required = true)
                     String permission,

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * What billing allows an organisation, in the form of billing's API. {@code generation} is 0 until billing has named the
  * organisation. A document that lacks a limit is refused, since no value could safely stand in for it. Rates are
  * the exception: earlier releases and plan versions have none, so one that is left out is unlimited. They
- * have no archive either: see {@link #complete}.
+ * lack some limits too: see {@link #complete}.
  */
 public record Entitlement(
         String orgId,
@@ -27,6 +27,10 @@ public record Entitlement(
         Standing standing,
         List<ProjectRestriction> projectRestrictions,
         List<Throttle> throttles) {
+    /** The values of limits that earlier releases do not name. */
+    private static final Map<Limit, Long> IMPLIED =
+            Map.of(Limit.ARCHIVE_BYTES, 0L, Limit.CONNECTORS, 1L, Limit.SCHEMA_VERSIONS, 100L);
+
     /** A version of a plan. */
     @Schema
     public record PlanRef(String key, int version, String name) {
@@ -93,6 +97,7 @@ public record Entitlement(
                     case IMPORTS, EXPORTS -> 20;
                     case LEAF_NODES -> 4;
                     case MAX_ACK_PENDING -> 20_000;
+                    case CONNECTORS, SCHEMA_VERSIONS -> IMPLIED.get(limit);
                 })));
 
         InitialPlan {
@@ -124,13 +129,13 @@ public record Entitlement(
         throttles = throttles == null ? List.of() : List.copyOf(throttles);
     }
 
-    /** Limits from before the archive allow none of it, unless they leave storage unlimited. */
+    /** Fills in the limits that earlier releases lack. They are unlimited where storage is. */
     public static Map<String, Long> complete(Map<String, Long> limits) {
         Map<String, Long> known = new TreeMap<>();
         for (Limit limit : Limit.values()) {
             Long value = Objects.requireNonNull(limits, "limits").get(limit.code());
-            if (value == null && limit == Limit.ARCHIVE_BYTES) {
-                value = Math.min(0, known.get(Limit.STORAGE_BYTES.code()));
+            if (value == null && IMPLIED.containsKey(limit)) {
+                value = known.get(Limit.STORAGE_BYTES.code()) == -1 ? -1 : IMPLIED.get(limit);
             }
             if (value == null || value < -1) {
                 throw new IllegalArgumentException("limit " + limit.code() + " is " + value);

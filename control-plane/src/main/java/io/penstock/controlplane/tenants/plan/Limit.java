@@ -23,7 +23,10 @@ public enum Limit {
     IMPORTS(false, "import", "imports"),
     EXPORTS(false, "export", "exports"),
     LEAF_NODES(false, "leaf node", "leaf nodes"),
-    MAX_ACK_PENDING(false, "pending ack", "pending acks");
+    MAX_ACK_PENDING(false, "pending ack", "pending acks"),
+    /** Those of deleted accounts do not count. */
+    CONNECTORS(true, "connector", "connectors"),
+    SCHEMA_VERSIONS(false, "schema version", "schema versions");
 
     private final boolean pooled;
 

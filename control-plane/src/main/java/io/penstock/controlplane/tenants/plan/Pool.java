@@ -8,6 +8,7 @@ import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
+import java.util.Map;
 
 /** An organisation's pool. Whatever adds to it or raises a share asks here, in the transaction of the change. */
 @ApplicationScoped
@@ -18,8 +19,6 @@ public class Pool {
     private final Closing closing;
     private final Sql sql;
     private final Clock clock;
-
-    private record Counts(long projects, long members) {}
 
     Pool(Entitlements entitlements, PooledAccounts accounts, Billing billing, Closing closing, Sql sql, Clock clock) {
         this.entitlements = entitlements;
@@ -45,6 +44,14 @@ public class Pool {
         lock(scope.orgId());
         Entitlement entitlement = entitlement(scope.orgId());
         return new Room(entitlement, entitlement.limitsNothing() ? PoolUse.NONE : use(scope));
+    }
+
+    public long connectorsOf(Scope scope, String accountId) {
+        return sql.one(
+                "select count(*) from connector where org_id = ?1 and account_id = ?2",
+                Sql.LONG,
+                scope.orgId(),
+                accountId);
     }
 
     /** Takes no lock. */
@@ -85,13 +92,21 @@ public class Pool {
     }
 
     PoolUse use(Scope scope) {
-        Counts counts = sql.one(
+        Amounts counts = sql.one(
                 "select (select count(*) from project where org_id = ?1 and deleted_at is null),"
                         + " (select count(*) from membership where org_id = ?1) + (select count(*) from invitation"
-                        + " where org_id = ?1 and state = 'pending' and expires_at > ?2)",
-                row -> new Counts(row.getLong(1), row.getLong(2)),
+                        + " where org_id = ?1 and state = 'pending' and expires_at > ?2),"
+                        + " (select count(*) from connector c join account a on a.id = c.account_id"
+                        + " where c.org_id = ?1 and a.deleted_at is null)",
+                row -> new Amounts(Map.of(
+                        Limit.PROJECTS,
+                        row.getLong(1),
+                        Limit.MEMBERS,
+                        row.getLong(2),
+                        Limit.CONNECTORS,
+                        row.getLong(3))),
                 scope.orgId(),
                 clock.instant());
-        return new PoolUse(accounts.of(scope), counts.projects(), counts.members());
+        return new PoolUse(accounts.of(scope), counts);
     }
 }

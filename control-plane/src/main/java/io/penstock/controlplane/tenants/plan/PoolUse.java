@@ -1,17 +1,15 @@
 package io.penstock.controlplane.tenants.plan;
 
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** What an organisation has handed out. */
-record PoolUse(List<PooledAccounts.Entry> accounts, long projects, long members) {
-    static final PoolUse NONE = new PoolUse(List.of(), 0, 0);
+record PoolUse(List<PooledAccounts.Entry> accounts, Amounts counted) {
+    static final PoolUse NONE = new PoolUse(List.of(), Amounts.NONE);
 
     Amounts total() {
-        return sum(PooledAccounts.Entry::share, account -> true)
-                .plus(new Amounts(Map.of(Limit.PROJECTS, projects, Limit.MEMBERS, members)));
+        return sum(PooledAccounts.Entry::share, account -> true).plus(counted);
     }
 
     Amounts sum(Function<PooledAccounts.Entry, Amounts> part, Predicate<PooledAccounts.Entry> which) {

@@ -60,7 +60,32 @@ public final class Room {
         return Amounts.left(allowed.get(limit), others(accountId).get(limit));
     }
 
-    /** Refuses one more project or member. */
+    /** Refuses one more of something that the plan limits for each account, of which the account has {@code used}. */
+    public void requireOneMoreInAccount(Limit limit, long used) {
+        requireGrowthAllowed();
+        if (used >= allowed.get(limit)) {
+            throw exceeded(
+                    limit,
+                    used,
+                    1,
+                    " for each account, and this one has " + limit.quantity(used) + ". Delete one, or " + UPGRADE);
+        }
+    }
+
+    /** Refuses to restore an account whose {@code count} objects no longer fit into the pool. */
+    public void requireRestorable(Limit limit, long count) {
+        long used = use.total().get(limit);
+        if (count > Amounts.left(allowed.get(limit), used)) {
+            throw exceeded(
+                    limit,
+                    used,
+                    count,
+                    ". This account has " + count + " and the others have " + used + ". Delete some of theirs, or "
+                            + UPGRADE);
+        }
+    }
+
+    /** Refuses one more project, member or connector. */
     public void requireOneMore(Limit limit) {
         requireGrowthAllowed();
         long used = use.total().get(limit);

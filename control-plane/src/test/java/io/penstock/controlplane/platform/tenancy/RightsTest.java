@@ -45,6 +45,10 @@ class RightsTest {
             messages:write o a d
             billing:read o a b
             billing:write o a b
+            connectors:read o a d v
+            connectors:write o a d
+            schemas:read o a d v
+            schemas:write o a d
             """;
 
     @Test
