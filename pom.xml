@@ -86,7 +86,7 @@
     <surefire-plugin.version>3.6.1</surefire-plugin.version>
 
     <!-- Tags that `mvn test` leaves out; `./penstock test SUITE` runs them. -->
-    <test.excluded.tags>wire,faults,bench,e2e,regions,deploy</test.excluded.tags>
+    <test.excluded.tags>wire,faults,bench,e2e,regions,deploy,connectors</test.excluded.tags>
     <test.included.tags/>
     <!-- Most tests are over before the optimising compiler has paid for the core it takes; simulations replace this. -->
     <test.jit.args>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit.args>

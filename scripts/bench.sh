@@ -35,21 +35,6 @@ run_bench() {
     --ours "$SERVER_DIST/nats-server" --reference "$TOOL_BIN/nats-server" --nats "$TOOL_BIN/nats"
 }
 
-pom_version() { sed -n "s|.*<$1.version>\(.*\)</.*|\1|p" "$ROOT/pom.xml"; }
-
-# Sets KAFKA_LIB to the jars of a Kafka broker and its client, in the user's cache.
-install_kafka() {
-  local version
-  version=$(pom_version kafka)
-  KAFKA_LIB=$TOOLS/kafka-$version
-  [ ! -e "$KAFKA_LIB/.stamp" ] || return 0
-  say "Installing Apache Kafka $version …"
-  mvn_run -q -f data-plane/benchmarks/kafka/pom.xml -Dkafka.version="$version" -Dslf4j.version="$(pom_version slf4j)" \
-    "org.apache.maven.plugins:maven-dependency-plugin:$(pom_version dependency-plugin):copy-dependencies" \
-    -DoutputDirectory="$KAFKA_LIB" >&2 || die "Kafka could not be installed; --side ours,reference runs without it"
-  touch "$KAFKA_LIB/.stamp"
-}
-
 # The monthly run and the usage intake of the packaged billing service. 10,000 accounts need about 4 GiB in /tmp.
 bench_billing() {
   local accounts=10000 usage="usage: ./penstock bench billing [--accounts N], with N from 10 to 999999"

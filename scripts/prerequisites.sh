@@ -14,6 +14,8 @@ python|Python 3 with venv|python=3.12|python3-venv||python3
 terraform|Terraform 1.14|terraform=1.15|||
 pg_dump|pg_dump 18|postgresql=18|||
 weed|SeaweedFS|seaweedfs=4.18|||
+kcat|kcat||kcat||kcat
+rabbitmq|RabbitMQ||rabbitmq-server||rabbitmq-server
 chromium|Chromium||chromium-headless-shell||chromium
 shellcheck|shellcheck|shellcheck|shellcheck||ShellCheck
 git|git|git|git||git
@@ -63,6 +65,7 @@ has_java() {
 has_maven() { [ -x "$CACHE/apache-maven-$MAVEN_VERSION/bin/mvn" ] || on_path mvn; }
 has_python() { python3 -c 'import ensurepip, venv' 2>/dev/null; }
 has_pg_dump() { PATH=$TOOLS/conda-postgresql/bin:$PATH version_at_least 18 pg_dump --version; }
+has_rabbitmq() { [ -x /usr/lib/rabbitmq/bin/rabbitmq-server ]; }
 has_terraform() { CHECKPOINT_DISABLE=1 version_at_least 1.14 terraform version; }
 
 # The console's build tools support neither Node.js 21 nor the first releases of 22.
@@ -255,6 +258,8 @@ suite_tools() {
     wire) echo weed && fault_tools ;;
     faults | chaos) fault_tools ;;
     upgrade) echo git && fault_tools ;;
+    connectors) echo kcat rabbitmq ;;
+    e2e | shots) echo chromium python git kcat ;;
     recovery) echo chromium python pg_dump ;;
     *) echo chromium python git ;;
   esac
@@ -288,6 +293,7 @@ prepare_suites() {
   [[ $tools != *" python "* ]] || install_clients
   for suite in "$@"; do
     case $suite in
+      connectors | e2e | shots) install_kafka ;;
       services) install_stripe_mock ;;
       lint | provider) install_staticcheck ;;
       terraform)

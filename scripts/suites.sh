@@ -4,7 +4,7 @@
 . "$ROOT/scripts/lint.sh"
 . "$ROOT/scripts/skips.sh"
 
-SUITES="quick lint wire provider services faults console acceptance e2e recovery chaos upgrade shots regions terraform deploy"
+SUITES="quick lint wire provider services connectors faults console acceptance e2e recovery chaos upgrade shots regions terraform deploy"
 
 suite_help() {
   cat <<'EOF'
@@ -16,6 +16,7 @@ Usage: ./penstock test [SUITE ...]      without a name: the gate, as in CI; A+B+
   provider  gates and tests of the Terraform provider, against a server by the API document
   services  the control plane against the real identity provider, account-service and node; the services on the
             data of the first release; the Stripe adapter against stripe-mock
+  connectors each type of connector between a real node and a real Kafka, RabbitMQ or HTTP server
   faults    SIGKILL, power loss, bit flips, full disks
   console   type check, lint, unit and component tests of the web console, and its journeys in a browser
   acceptance the Terraform provider's kinds, kills and secrets against the real stack, with the newest Terraform
@@ -177,6 +178,11 @@ suite_services() {
   mvn_run -Dquick -pl billing,local-stack -Dtest.included.tags=e2e -Dtest.excluded.tags= surefire:test
 }
 
+suite_connectors() {
+  short_lived_nodes; need_installed
+  mvn_run -Dquick -pl data-plane/connectors -Dtest.included.tags=connectors -Dtest.excluded.tags= surefire:test
+}
+
 suite_e2e() {
   install_go_tools; install_browser; install_clients; build_all
   (cd "$ROOT/tests/e2e" && npm test)
@@ -269,7 +275,7 @@ lane() {
 build_for_group() {
   case +$1+ in
     *+quick+*) ;; # quick runs the build itself
-    *+wire+* | *+services+* | *+faults+* | *+acceptance+* | *+e2e+* | *+recovery+* | *+upgrade+* | *+chaos+* | *+shots+* | *+regions+* | *+terraform+* | *+deploy*) build_all ;;
+    *+wire+* | *+services+* | *+connectors+* | *+faults+* | *+acceptance+* | *+e2e+* | *+recovery+* | *+upgrade+* | *+chaos+* | *+shots+* | *+regions+* | *+terraform+* | *+deploy*) build_all ;;
   esac
 }
 
@@ -303,7 +309,7 @@ run_suites() {
   case ${1:-} in -h | --help) suite_help; return 0 ;; esac
   # The first group needs no Java build and uses the core that the build often leaves free. Long suites come first.
   # Chaos and upgrade run alone: they add network interfaces, which makes a browser drop its requests.
-  [ $# -gt 0 ] || set -- quick+lint+provider+console e2e+wire+services+acceptance+recovery+faults chaos upgrade
+  [ $# -gt 0 ] || set -- quick+lint+provider+console e2e+wire+services+acceptance+recovery+connectors+faults chaos upgrade
   for suite in ${*//+/ }; do
     case " $SUITES " in *" ${suite/#deploy:*/deploy} "*) ;; *) say "penstock: there is no suite \"$suite\""; suite_help >&2; exit 2 ;; esac
   done

@@ -31,6 +31,22 @@ install_stripe_mock() {
   GOBIN=$TOOL_BIN "$GO" install "github.com/stripe/stripe-mock@$STRIPE_MOCK_VERSION" >&2 || die "stripe-mock could not be installed"
 }
 
+pom_version() { sed -n "s|.*<$1.version>\(.*\)</.*|\1|p" "$ROOT/pom.xml"; }
+
+# Sets KAFKA_LIB to the jars of a Kafka broker and its client, in the user's cache.
+install_kafka() {
+  local version
+  version=$(pom_version kafka)
+  KAFKA_LIB=$TOOLS/kafka
+  [ "$(cat "$KAFKA_LIB/.version" 2>/dev/null)" != "$version" ] || return 0
+  rm -rf "$KAFKA_LIB"
+  say "Installing Apache Kafka $version …"
+  mvn_run -q -f data-plane/testkit/kafka/pom.xml -Dkafka.version="$version" -Dslf4j.version="$(pom_version slf4j)" \
+    "org.apache.maven.plugins:maven-dependency-plugin:$(pom_version dependency-plugin):copy-dependencies" \
+    -DoutputDirectory="$KAFKA_LIB" >&2 || die "Kafka could not be installed"
+  echo "$version" >"$KAFKA_LIB/.version"
+}
+
 install_browser() { require chromium; }
 
 install_fault_tools() { require $(fault_tools); }
@@ -79,7 +95,7 @@ install_staticcheck() {
 }
 
 install_tools() {
-  prepare_suites lint provider wire faults e2e
+  prepare_suites lint provider wire faults e2e connectors
   install_stripe_mock
   say "Tools are in $TOOL_BIN; add it to PATH to use them."
 }

@@ -37,6 +37,15 @@ public final class Programs {
                                 + " PENSTOCK_REFERENCE_SERVER to its path"));
     }
 
+    /** The folder with the jars of a Kafka broker, in the tool cache. */
+    public static Path kafka() {
+        Path folder = cache().resolve("tools/kafka");
+        if (!Files.exists(folder.resolve(".version"))) {
+            throw new IllegalStateException("Kafka is not installed: run ./penstock tools");
+        }
+        return folder;
+    }
+
     private static Path cache() {
         String own = System.getenv("PENSTOCK_CACHE");
         if (own != null) {

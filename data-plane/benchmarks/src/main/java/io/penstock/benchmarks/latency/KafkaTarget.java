@@ -1,6 +1,6 @@
 package io.penstock.benchmarks.latency;
 
-import io.penstock.benchmarks.process.KafkaCluster;
+import io.penstock.testkit.KafkaCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

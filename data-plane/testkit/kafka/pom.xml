@@ -1,10 +1,10 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- The Kafka broker for `./penstock bench latency`. Not a module: scripts/bench.sh passes the root POM's versions.
+<!-- The Kafka broker for tests and benchmarks. Not a module: scripts/tools.sh passes the root POM's versions.
      It has no parent, so that Kafka keeps the library versions that it was released with. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.penstock</groupId>
-  <artifactId>penstock-benchmarks-kafka</artifactId>
+  <artifactId>penstock-testkit-kafka</artifactId>
   <version>0</version>
   <packaging>pom</packaging>
   <dependencies>
