@@ -39,6 +39,7 @@
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 
     <agrona.version>2.6.0</agrona.version>
+    <amqp-client.version>5.38.0</amqp-client.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -101,6 +102,11 @@
       <dependency>
         <groupId>io.penstock</groupId>
         <artifactId>penstock-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.penstock</groupId>
+        <artifactId>penstock-egress</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -63,6 +63,10 @@
     </dependency>
     <dependency>
       <groupId>io.penstock</groupId>
+      <artifactId>penstock-egress</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.penstock</groupId>
       <artifactId>penstock-protocol</artifactId>
     </dependency>
     <dependency>

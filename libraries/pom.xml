@@ -13,6 +13,7 @@
   <name>Penstock libraries</name>
   <modules>
     <module>protocol</module>
+    <module>egress</module>
     <module>claims</module>
     <module>statement</module>
     <module>connector-api</module>

@@ -1,6 +1,6 @@
 package io.penstock.controlplane.testing;
 
-import io.penstock.controlplane.monitoring.webhook.Resolver;
+import io.penstock.egress.Resolver;
 import io.quarkus.arc.Unremovable;
 import jakarta.annotation.Priority;
 import jakarta.enterprise.inject.Alternative;

@@ -13,6 +13,8 @@ import io.penstock.controlplane.clients.accountservice.AccountService.Management
 import io.penstock.controlplane.clients.broker.Broker.Node;
 import io.penstock.controlplane.clients.region.BrokerAddresses;
 import io.penstock.controlplane.platform.web.Ids;
+import io.penstock.egress.RawHeaders;
+import io.penstock.egress.RawHeadersPort;
 import io.penstock.support.nats.QuietErrors;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;

@@ -2,7 +2,6 @@ package io.penstock.controlplane.monitoring.alert;
 
 import io.penstock.controlplane.monitoring.advisor.Codes;
 import io.penstock.controlplane.monitoring.advisor.StoredJson;
-import io.penstock.controlplane.monitoring.webhook.WebhookUrl;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Param;
@@ -20,6 +19,7 @@ import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
+import io.penstock.egress.WebhookUrl;
 import io.penstock.support.web.Etags;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.annotation.Nullable;

@@ -1,7 +1,7 @@
 package io.penstock.controlplane.monitoring.alert;
 
-import io.penstock.controlplane.monitoring.webhook.WebhookSignature;
 import io.penstock.controlplane.platform.web.Secrets;
+import io.penstock.egress.WebhookSignature;
 import jakarta.inject.Singleton;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

@@ -1,12 +1,12 @@
 package io.penstock.controlplane.monitoring.alert;
 
-import io.penstock.controlplane.monitoring.webhook.WebhookUrl;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.mail.Mails;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Background;
 import io.penstock.controlplane.platform.web.Ids;
+import io.penstock.egress.WebhookUrl;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;

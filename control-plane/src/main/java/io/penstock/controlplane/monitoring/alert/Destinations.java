@@ -1,8 +1,8 @@
 package io.penstock.controlplane.monitoring.alert;
 
 import io.penstock.controlplane.monitoring.advisor.Codes;
-import io.penstock.controlplane.monitoring.webhook.WebhookUrl;
 import io.penstock.controlplane.monitoring.webhook.Webhooks;
+import io.penstock.egress.WebhookUrl;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.inject.Singleton;

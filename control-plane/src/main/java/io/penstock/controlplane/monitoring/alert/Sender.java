@@ -2,10 +2,10 @@ package io.penstock.controlplane.monitoring.alert;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.monitoring.advisor.StoredJson;
-import io.penstock.controlplane.monitoring.webhook.WebhookSignature;
-import io.penstock.controlplane.monitoring.webhook.WebhookUrl;
 import io.penstock.controlplane.monitoring.webhook.Webhooks;
 import io.penstock.controlplane.platform.mail.Mails;
+import io.penstock.egress.WebhookSignature;
+import io.penstock.egress.WebhookUrl;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;

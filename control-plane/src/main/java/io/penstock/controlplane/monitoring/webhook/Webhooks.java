@@ -1,6 +1,9 @@
 package io.penstock.controlplane.monitoring.webhook;
 
 import io.penstock.controlplane.platform.web.Durations;
+import io.penstock.egress.AddressPolicy;
+import io.penstock.egress.Resolver;
+import io.penstock.egress.WebhookUrl;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -16,11 +19,8 @@ import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -68,7 +68,7 @@ public class Webhooks {
         this(
                 vertx,
                 resolver,
-                new AddressPolicy(allowed.orElse(List.of()), denied.orElse(List.of()), ownAddresses()),
+                new AddressPolicy(allowed.orElse(List.of()), denied.orElse(List.of()), AddressPolicy.ownAddresses()),
                 new HttpClientOptions(),
                 ATTEMPT_LIMIT);
     }
@@ -185,16 +185,6 @@ public class Webhooks {
         return failure instanceof SSLException
                 ? "the TLS handshake failed; the certificate must be valid for the host"
                 : "the connection was refused or closed";
-    }
-
-    private static List<InetAddress> ownAddresses() {
-        try {
-            return NetworkInterface.networkInterfaces()
-                    .flatMap(NetworkInterface::inetAddresses)
-                    .toList();
-        } catch (SocketException failed) {
-            throw new UncheckedIOException(failed);
-        }
     }
 
     @PreDestroy

@@ -2,6 +2,7 @@ package io.penstock.controlplane.tenants.access;
 
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.egress.Cidr;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;

@@ -2,6 +2,7 @@ package io.penstock.controlplane.tenants.access;
 
 import io.penstock.controlplane.platform.tenancy.TokenGrant;
 import io.penstock.controlplane.platform.web.Durations;
+import io.penstock.egress.Cidr;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.time.Duration;

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.penstock.controlplane.testing.TestingReceiver;
 import io.penstock.controlplane.testing.TestingResolver;
+import io.penstock.egress.AddressPolicy;
+import io.penstock.egress.WebhookSignature;
+import io.penstock.egress.WebhookUrl;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.net.PfxOptions;

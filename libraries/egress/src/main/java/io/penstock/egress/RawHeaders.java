@@ -1,4 +1,4 @@
-package io.penstock.controlplane.clients.broker;
+package io.penstock.egress;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -9,19 +9,19 @@ import java.util.Arrays;
  * client may publish. {@code HMSG subject sid reply 12 30} becomes {@code MSG subject sid 12:reply 30}, so the headers stay at the start of
  * the payload. One instance serves one connection.
  */
-final class RawHeaders {
+public final class RawHeaders {
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
 
     /** Bytes of the present message, with its line end, that are still to come. */
     private long bodyLeft;
 
     /** From a reply subject that {@link #rewrite} wrote. */
-    static int headerBytes(String marked) {
+    public static int headerBytes(String marked) {
         return Integer.parseInt(marked, 0, marked.indexOf(':'), 10);
     }
 
     /** The original reply subject; null without one. */
-    static String reply(String marked) {
+    public static String reply(String marked) {
         int start = marked.indexOf(':') + 1;
         return start == marked.length() ? null : marked.substring(start);
     }

@@ -1,4 +1,4 @@
-package io.penstock.controlplane.clients.broker;
+package io.penstock.egress;
 
 import io.nats.client.impl.SocketDataPortWithWriteTimeout;
 import java.io.ByteArrayInputStream;

@@ -1,4 +1,4 @@
-package io.penstock.controlplane.clients.broker;
+package io.penstock.egress;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

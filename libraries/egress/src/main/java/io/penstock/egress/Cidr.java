@@ -1,4 +1,4 @@
-package io.penstock.controlplane.tenants.access;
+package io.penstock.egress;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;

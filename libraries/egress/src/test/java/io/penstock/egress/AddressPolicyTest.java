@@ -1,4 +1,4 @@
-package io.penstock.controlplane.monitoring.webhook;
+package io.penstock.egress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.penstock.controlplane.monitoring.webhook;
+package io.penstock.egress;
 
 import java.net.InetAddress;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.penstock.controlplane.tenants.access;
+package io.penstock.egress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;

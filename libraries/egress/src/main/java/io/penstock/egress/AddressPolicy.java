@@ -1,12 +1,14 @@
-package io.penstock.controlplane.monitoring.webhook;
+package io.penstock.egress;
 
-import io.penstock.controlplane.tenants.access.Cidr;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.util.Arrays;
 import java.util.List;
 
-/** Decides which IP addresses a webhook may go to. Pure. */
-final class AddressPolicy {
+/** Decides which IP addresses a tenant's webhook or connector may reach. */
+public final class AddressPolicy {
     /** The special-purpose ranges of IANA's registries, multicast, and Azure's host address. */
     private static final List<Cidr> NOT_PUBLIC = ranges(List.of(
             "0.0.0.0/8",
@@ -39,21 +41,31 @@ final class AddressPolicy {
     private final List<Cidr> denied;
     private final List<byte[]> own;
 
-    enum Verdict {
+    public enum Verdict {
         PUBLIC,
-        /** In a range that the operator allows, where plain HTTP is accepted too. */
+        /** In a range that the operator allows, where TLS is optional. */
         ALLOWED,
         REFUSED
     }
 
     /** {@code denied} wins over {@code allowed}. The machine's {@code own} addresses count as not public. */
-    AddressPolicy(List<String> allowed, List<String> denied, List<InetAddress> own) {
+    public AddressPolicy(List<String> allowed, List<String> denied, List<InetAddress> own) {
         this.allowed = ranges(allowed);
         this.denied = ranges(denied);
         this.own = own.stream().map(InetAddress::getAddress).toList();
     }
 
-    Verdict judge(byte[] given) {
+    public static List<InetAddress> ownAddresses() {
+        try {
+            return NetworkInterface.networkInterfaces()
+                    .flatMap(NetworkInterface::inetAddresses)
+                    .toList();
+        } catch (SocketException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    public Verdict judge(byte[] given) {
         byte[] address = innerAddress(given);
         if (within(denied, given) || within(denied, address)) {
             return Verdict.REFUSED;

@@ -1,4 +1,4 @@
-package io.penstock.controlplane.monitoring.webhook;
+package io.penstock.egress;
 
 import java.net.InetAddress;
 import java.net.URI;
@@ -56,7 +56,7 @@ public record WebhookUrl(boolean tls, String host, int port, String pathAndQuery
         return (tls ? "https://" : "http://") + authority();
     }
 
-    String authority() {
+    public String authority() {
         return port == usualPort(tls) ? host : host + ":" + port;
     }
 

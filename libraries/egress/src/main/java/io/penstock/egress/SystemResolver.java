@@ -1,7 +1,5 @@
-package io.penstock.controlplane.monitoring.webhook;
+package io.penstock.egress;
 
-import jakarta.annotation.PreDestroy;
-import jakarta.enterprise.context.ApplicationScoped;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
@@ -12,12 +10,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Asks the operating system. A lookup would pin a virtual thread's carrier, so each one runs on a platform thread. */
-@ApplicationScoped
-class SystemResolver implements Resolver {
+public final class SystemResolver implements Resolver {
     private static final Duration LOOKUP_LIMIT = Duration.ofSeconds(5);
 
     private final ExecutorService threads = Executors.newCachedThreadPool(
-            Thread.ofPlatform().daemon().name("webhook-lookup-", 0).factory());
+            Thread.ofPlatform().daemon().name("name-lookup-", 0).factory());
 
     @Override
     public List<InetAddress> resolve(String host) {
@@ -30,10 +27,5 @@ class SystemResolver implements Resolver {
             Thread.currentThread().interrupt();
             return List.of();
         }
-    }
-
-    @PreDestroy
-    void stop() {
-        threads.shutdownNow();
     }
 }
