@@ -18,6 +18,7 @@
     <module>jetstream</module>
     <module>server</module>
     <module>testkit</module>
+    <module>connectors</module>
     <module>benchmarks</module>
     <module>chaos</module>
     <module>move-in</module>

@@ -1,0 +1,63 @@
+package io.penstock.connectors.spi;
+
+import io.penstock.connectorapi.Cause;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.core.net.PemTrustOptions;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/**
+ * A connector's TLS settings, read from PEM text. Each client must turn on its own host name check.
+ *
+ * @param keys null without a client certificate
+ */
+public record PemTls(TrustManagerFactory trust, KeyManagerFactory keys) {
+    /** Each argument may be null. Without {@code ca}, the JVM's authorities apply. The key may be PKCS #8, PKCS #1 or SEC 1. */
+    public static PemTls parse(String ca, String certificate, String key) {
+        return new PemTls(
+                readTrust(ca), certificate == null || certificate.isBlank() ? null : readKeys(certificate, key));
+    }
+
+    public SSLContext sslContext() {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(keys == null ? null : keys.getKeyManagers(), trust.getTrustManagers(), null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("TLS cannot be set up", e);
+        }
+    }
+
+    private static TrustManagerFactory readTrust(String ca) {
+        try {
+            // Vert.x needs an instance only to read files.
+            KeyStore store = ca == null || ca.isBlank()
+                    ? null
+                    : new PemTrustOptions().addCertValue(Buffer.buffer(ca)).loadKeyStore(null);
+            TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+            factory.init(store);
+            return factory;
+        } catch (Exception e) {
+            throw ConnectorException.stall(Cause.TLS, "tls.ca must hold PEM certificates.")
+                    .causedBy(e);
+        }
+    }
+
+    private static KeyManagerFactory readKeys(String certificate, String key) {
+        try {
+            return new PemKeyCertOptions()
+                    .addCertValue(Buffer.buffer(certificate))
+                    .addKeyValue(Buffer.buffer(key))
+                    .getKeyManagerFactory(null);
+        } catch (Exception e) {
+            throw ConnectorException.stall(
+                            Cause.TLS,
+                            "tls.certificate must be a PEM certificate, and secrets.tls_key its unencrypted RSA or EC key.")
+                    .causedBy(e);
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** The interface that each connector type implements, and what the runner gives it. */
+package io.penstock.connectors.spi;
