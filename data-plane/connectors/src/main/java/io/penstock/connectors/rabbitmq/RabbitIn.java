@@ -1,0 +1,138 @@
+package io.penstock.connectors.rabbitmq;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.ShutdownSignalException;
+import io.penstock.connectorapi.Cause;
+import io.penstock.connectors.rabbitmq.QueueConsumer.Received;
+import io.penstock.connectors.spi.Connector;
+import io.penstock.connectors.spi.ConnectorContext;
+import io.penstock.connectors.spi.ConnectorException;
+import io.penstock.connectors.spi.Progress;
+import io.penstock.connectors.spi.Remote;
+import io.penstock.connectors.spi.StopSignal;
+import io.penstock.connectors.stream.Outcome;
+import io.penstock.connectors.stream.StreamWriter;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedSet;
+
+/** Copies a queue into the stream at least once: a delivery is acknowledged after the stream has stored it. */
+public final class RabbitIn implements Connector {
+    private static final int MAX_PREFETCH = 1_000;
+    private static final Duration POLL_WAIT = Duration.ofMillis(500);
+
+    @Override
+    public void run(ConnectorContext context) throws InterruptedException {
+        while (!context.stop().isRequested()) {
+            try {
+                consume(context, MAX_PREFETCH, Long.MAX_VALUE);
+            } catch (ConnectorException failure) {
+                if (failure.category() != Cause.MESSAGE) {
+                    throw failure;
+                }
+                // An oversized body ended the connection. The messages before it can only be acknowledged one at a
+                // time.
+                consume(context, 1, MAX_PREFETCH);
+            }
+        }
+    }
+
+    @Override
+    public void test(Remote remote) {
+        try (RabbitConnection connection = RabbitConnection.open(remote, new StopSignal())) {
+            Channel channel = connection.newChannel();
+            channel.basicQos(1);
+            try {
+                // RabbitMQ checks the permission and the queue before it refuses this argument, so no message is taken.
+                channel.basicConsume(
+                        remote.definition().rabbitmq().queue(),
+                        false,
+                        Map.of("x-priority", "connection test"),
+                        (_, _) -> {},
+                        (String _) -> {});
+            } catch (IOException e) {
+                if (RabbitFailures.failedPrecondition(channel).isEmpty()) {
+                    throw e;
+                }
+            }
+        } catch (IOException | ShutdownSignalException e) {
+            throw RabbitFailures.explain(e);
+        }
+    }
+
+    /** Keeps its deliveries while the stream refuses them, because a quorum queue drops a message that is returned too often. */
+    private static void consume(ConnectorContext context, int prefetch, long maxRounds) throws InterruptedException {
+        try (StreamWriter<Received> writer = StreamWriter.open(context);
+                RabbitConnection connection = RabbitConnection.open(context.remote(), context.stop());
+                QueueConsumer queue = new QueueConsumer(connection, context.definition())) {
+            queue.start(prefetch);
+            Batch batch = new Batch(queue, writer, context.progress(), new LinkedHashSet<>());
+            int failures = 0;
+            for (long round = 0; round < maxRounds && !context.stop().isRequested(); round++) {
+                if (batch.unsettled().isEmpty()) {
+                    queue.takeInto(batch.unsettled(), POLL_WAIT);
+                }
+                queue.checkOpen();
+                try {
+                    context.progress().lag(queue.lag());
+                    // A retry sends only the first message, so that the later ones are not stored again and again.
+                    batch.store(failures == 0 ? MAX_PREFETCH : 1);
+                    context.progress().running();
+                    failures = 0;
+                } catch (ConnectorException failure) {
+                    context.progress().failing(failure);
+                    context.stop().await(RETRY_PAUSES.pause(failures++));
+                } catch (IOException | ShutdownSignalException e) {
+                    queue.checkOpen();
+                    throw e;
+                }
+            }
+        } catch (IOException | ShutdownSignalException e) {
+            throw RabbitFailures.explain(e);
+        }
+    }
+
+    /** The deliveries that were taken from the buffer and are not acknowledged yet. */
+    private record Batch(
+            QueueConsumer queue, StreamWriter<Received> writer, Progress progress, SequencedSet<Received> unsettled) {
+        void store(int max) throws IOException, InterruptedException {
+            for (Received received : unsettled.stream().limit(max).toList()) {
+                if (writer.isLoop(received.message())) {
+                    ack(received);
+                    progress.skipped(1);
+                } else if (writer.hasRoom(received.message())) {
+                    writer.publish(received.message(), received);
+                } else {
+                    break;
+                }
+            }
+            List<Outcome.Rejected<Received>> rejections = new ArrayList<>();
+            while (!writer.isIdle()) {
+                for (Outcome<Received> outcome : writer.poll(POLL_WAIT)) {
+                    switch (outcome) {
+                        case Outcome.Stored<Received> stored -> {
+                            ack(stored.token());
+                            progress.copied(stored.duplicate() ? 0 : 1);
+                        }
+                        case Outcome.Rejected<Received> rejected -> rejections.add(rejected);
+                        case Outcome.OutOfOrder<Received> _ ->
+                            throw new IllegalStateException("these messages have no producer");
+                    }
+                }
+            }
+            for (Outcome.Rejected<Received> rejected : rejections) {
+                writer.reject(rejected.message(), rejected.reason());
+                ack(rejected.token());
+            }
+        }
+
+        private void ack(Received received) throws IOException {
+            queue.ack(received);
+            unsettled.remove(received);
+        }
+    }
+}

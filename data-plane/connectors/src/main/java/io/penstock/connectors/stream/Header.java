@@ -1,0 +1,64 @@
+package io.penstock.connectors.stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+/**
+ * A message header. Names may repeat.
+ *
+ * @param value null only for a header that came from an external system without a value
+ */
+public record Header(String name, byte[] value) {
+    public static final String CONTENT_TYPE = "Content-Type";
+    public static final String ID = "Penstock-Id";
+    public static final String SUBJECT = "Penstock-Subject";
+
+    /** Lists the identities of the streams that a message has left, separated by commas. */
+    public static final String VIA = "Penstock-Via";
+
+    /** Carries a header that cannot travel under its own name, as percent-encoded {@code name=value}. */
+    public static final String ESCAPED = "Penstock-Header";
+
+    public static Header of(String name, String value) {
+        return new Header(name, value.getBytes(UTF_8));
+    }
+
+    public String text() {
+        return value == null ? "" : new String(value, UTF_8);
+    }
+
+    /** Whether NATS clients and HTTP both carry this header unchanged. */
+    public boolean isPlain() {
+        if (name.isEmpty() || value == null) {
+            return false;
+        }
+        for (int i = 0; i < name.length(); i++) {
+            char c = name.charAt(i);
+            if (c <= ' ' || c > '~' || "\"(),/:;<=>?@[\\]{}".indexOf(c) >= 0) {
+                return false;
+            }
+        }
+        for (byte b : value) {
+            if (b < ' ' || b > '~') {
+                return false;
+            }
+        }
+        return value.length == 0 || (value[0] != ' ' && value[value.length - 1] != ' ');
+    }
+
+    /** This header as a value of {@link #ESCAPED}. */
+    public String escape() {
+        String escapedName = PercentEncoding.encode(name.getBytes(UTF_8), "=,");
+        return value == null ? escapedName : escapedName + "=" + PercentEncoding.encode(value, ",");
+    }
+
+    static Header unescape(String escaped) {
+        String[] parts = escaped.split("=", 2);
+        return new Header(
+                new String(PercentEncoding.decode(parts[0]), UTF_8),
+                parts.length == 1 ? null : PercentEncoding.decode(parts[1]));
+    }
+
+    boolean hasPrefix(String prefix) {
+        return name.regionMatches(true, 0, prefix, 0, prefix.length());
+    }
+}

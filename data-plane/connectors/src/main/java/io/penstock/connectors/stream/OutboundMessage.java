@@ -1,0 +1,131 @@
+package io.penstock.connectors.stream;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nats.client.Message;
+import io.penstock.egress.RawHeaders;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** A message on its way from the stream to an external system. */
+public final class OutboundMessage {
+    private final String streamIdentity;
+    private final String subject;
+    private final String ackSubject;
+    private final byte[] payload;
+
+    /** One character for each byte. It is parsed on demand, because many small headers take far more memory as objects. */
+    private final String headerBlock;
+
+    private final MessageKey key;
+    private final long consumerSequence;
+    private final long remaining;
+
+    OutboundMessage(String streamIdentity, Message delivery) {
+        this.streamIdentity = streamIdentity;
+        byte[] data = delivery.getData();
+        int headerBytes = RawHeaders.headerBytes(delivery.getReplyTo());
+        subject = delivery.getSubject();
+        ackSubject = RawHeaders.reply(delivery.getReplyTo());
+        headerBlock = new String(data, 0, headerBytes, ISO_8859_1);
+        payload = headerBytes == 0 ? data : Arrays.copyOfRange(data, headerBytes, data.length);
+        // An ack subject ends in <stream sequence>.<consumer sequence>.<time>.<remaining>.
+        long[] numbers = new long[4];
+        int end = ackSubject.length();
+        for (int i = numbers.length - 1; i >= 0; i--) {
+            int dot = ackSubject.lastIndexOf('.', end - 1);
+            numbers[i] = Long.parseLong(ackSubject, dot + 1, end, 10);
+            end = dot;
+        }
+        key = new MessageKey(numbers[0], headerBlock.contains("\nPenstock-Redriven:") ? numbers[2] : 0);
+        consumerSequence = numbers[1];
+        remaining = numbers[3];
+    }
+
+    public MessageKey key() {
+        return key;
+    }
+
+    /** The value of {@code Penstock-Id}, which is the same for every delivery. */
+    public String id() {
+        return streamIdentity + "-" + key.sequence();
+    }
+
+    public String subject() {
+        return subject;
+    }
+
+    public byte[] payload() {
+        return payload;
+    }
+
+    /** The first stored value of a header, or null. Escaped headers are not searched, so an external system cannot forge ours. */
+    public byte[] header(String name) {
+        for (Header header : storedHeaders()) {
+            if (header.name().equals(name)) {
+                return header.value();
+            }
+        }
+        return null;
+    }
+
+    /** The headers for the destination: escaped ones are restored, and subject, id and visited streams are added. */
+    public List<Header> headers() {
+        List<Header> headers = new ArrayList<>();
+        StringBuilder via = new StringBuilder();
+        for (Header stored : storedHeaders()) {
+            Header header = stored.name().equals(Header.ESCAPED) ? Header.unescape(stored.text()) : stored;
+            switch (header.name()) {
+                case Header.ID, Header.SUBJECT -> {}
+                case Header.VIA -> via.append(header.isPlain() ? header.text() + "," : "");
+                default -> {
+                    if (!stored.hasPrefix("Nats-Expected-")) {
+                        headers.add(header);
+                    }
+                }
+            }
+        }
+        headers.add(Header.of(Header.SUBJECT, subject));
+        headers.add(Header.of(Header.ID, id()));
+        headers.add(Header.of(Header.VIA, via.append(streamIdentity).toString()));
+        return headers;
+    }
+
+    /** The bytes that the broker counts against a pull's limit. */
+    public int size() {
+        return subject.getBytes(UTF_8).length
+                + ackSubject.getBytes(UTF_8).length
+                + headerBlock.length()
+                + payload.length;
+    }
+
+    String ackSubject() {
+        return ackSubject;
+    }
+
+    long consumerSequence() {
+        return consumerSequence;
+    }
+
+    long remaining() {
+        return remaining;
+    }
+
+    private List<Header> storedHeaders() {
+        if (headerBlock.isEmpty()) {
+            return List.of();
+        }
+        List<Header> headers = new ArrayList<>();
+        headerBlock.lines().skip(1).forEach(line -> {
+            int colon = line.indexOf(':');
+            if (colon > 0) {
+                headers.add(new Header(
+                        new String(line.substring(0, colon).getBytes(ISO_8859_1), UTF_8),
+                        line.substring(colon + 1).strip().getBytes(ISO_8859_1)));
+            }
+        });
+        return headers;
+    }
+}

@@ -1,0 +1,306 @@
+package io.penstock.connectors.stream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.nats.client.Message;
+import io.penstock.connectorapi.Cause;
+import io.penstock.connectorapi.Definition;
+import io.penstock.connectors.spi.ConnectorContext;
+import io.penstock.connectors.spi.ConnectorException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/**
+ * Pulls messages from the connector's consumer and holds them until they are acknowledged. It reports lag and dead letters;
+ * the caller counts copied messages. After a failure with {@link Cause#STREAM} the caller opens a new reader.
+ *
+ * <p>Owned by the connector's thread. A background thread sends in-progress acks.
+ */
+public final class StreamReader implements AutoCloseable {
+    private static final Duration TAKE_OVER_POLL = Duration.ofMillis(500);
+    private static final Duration ACK_RESEND_INTERVAL = Duration.ofSeconds(2);
+    private static final byte[] ACK = new byte[0];
+
+    private final ConnectorContext context;
+    private final BrokerClient broker;
+    private final DurableConsumer consumer;
+    private final StreamDetails stream;
+    private final Instant consumerCreated;
+    private final Thread keepAlive;
+
+    /** The messages that the caller has yet to acknowledge or reject, in delivery order. */
+    private final Map<MessageKey, OutboundMessage> unsettled = new LinkedHashMap<>();
+
+    /** The ack subjects of all messages whose ack is not confirmed. Shared with the background thread. */
+    private final Map<MessageKey, String> held = new ConcurrentHashMap<>();
+
+    private final Map<Long, Ack> unconfirmed = new LinkedHashMap<>();
+
+    /** Null until the take-over. */
+    private Set<MessageKey> alreadySent;
+
+    private long unsettledBytes;
+    private long nextId;
+    private long lastConsumerSequence;
+    private volatile long undelivered;
+    private boolean deadLettersMayWait;
+
+    private record Ack(String subject, byte[] body) {}
+
+    private StreamReader(ConnectorContext context) throws InterruptedException {
+        this.context = context;
+        broker = new BrokerClient(context.nats());
+        stream = StreamDetails.fetch(broker, context.definition().stream());
+        consumer = new DurableConsumer(broker, context);
+        JsonNode info = consumer.info();
+        consumerCreated = Instant.parse(info.path("created").asText());
+        deadLettersMayWait = context.definition().onError() == Definition.OnError.DEAD_LETTER;
+        reportLag(info);
+        Duration interval =
+                Duration.ofNanos(Math.max(info.at("/config/ack_wait").asLong() / 3, 100_000_000));
+        keepAlive = Thread.ofVirtual().name("in-progress-" + context.id()).unstarted(() -> keepAlive(interval));
+    }
+
+    /** Checks the consumer and reports the lag. Takes no message yet. */
+    public static StreamReader open(ConnectorContext context) throws InterruptedException {
+        StreamReader reader = new StreamReader(context);
+        reader.keepAlive.start();
+        return reader;
+    }
+
+    public Instant consumerCreated() {
+        return consumerCreated;
+    }
+
+    /**
+     * Collects what earlier readers left unacknowledged. It acknowledges the messages in {@code sent} and has the others
+     * delivered again in stream order. The first pull does this with an empty set unless the caller has done it.
+     */
+    public void takeOver(Set<MessageKey> sent) throws InterruptedException {
+        alreadySent = Set.copyOf(sent);
+        unsettled.clear();
+        unsettledBytes = 0;
+        held.clear();
+        collectPending(sent.stream().mapToLong(MessageKey::sequence).max().orElse(0));
+        new TreeMap<>(held)
+                .forEach((key, subject) -> send(new Ack(subject, sent.contains(key) ? ACK : "-NAK".getBytes(UTF_8))));
+        awaitAcks();
+    }
+
+    private void collectPending(long lastSent) throws InterruptedException {
+        boolean firstPass = true;
+        while (true) {
+            JsonNode info = consumer.info();
+            lastConsumerSequence = info.at("/delivered/consumer_seq").asLong();
+            // A new leader may not know of its predecessor's last deliveries.
+            long forgotten = Math.min(
+                    lastSent - info.at("/delivered/stream_seq").asLong(),
+                    info.path("num_pending").asLong());
+            Set<Long> collected =
+                    held.keySet().stream().map(MessageKey::sequence).collect(Collectors.toSet());
+            List<DurableConsumer.Pending> missing = consumer.pending().stream()
+                    .filter(pending -> pending.due() || !collected.contains(pending.sequence()))
+                    .toList();
+            if (missing.isEmpty() && forgotten <= 0) {
+                return;
+            }
+            long due = missing.stream().filter(DurableConsumer.Pending::due).count();
+            if (context.stop().isRequested()) {
+                throw ConnectorException.retry(Cause.STREAM, "The connector is stopping.");
+            } else if (due > 0 || missing.isEmpty()) {
+                fetch(due > 0 ? due : forgotten, BrokerClient.MAX_IN_FLIGHT_BYTES, TAKE_OVER_POLL)
+                        .forEach(message -> held.put(message.key(), message.ackSubject()));
+            } else {
+                missing.stream()
+                        .filter(pending -> !pending.redriven())
+                        .forEach(pending -> consumer.requestRedelivery(pending.sequence()));
+                context.stop().await(firstPass ? Duration.ofMillis(50) : TAKE_OVER_POLL);
+                firstPass = false;
+            }
+        }
+    }
+
+    /** Returns up to {@code max} further messages, waiting at most {@code wait} for the first. A full window yields none. */
+    public List<OutboundMessage> pull(int max, Duration wait) throws InterruptedException {
+        if (alreadySent == null) {
+            takeOver(Set.of());
+        }
+        if (deadLettersMayWait && unconfirmed.isEmpty()) {
+            deadLettersMayWait = consumer.checkDeadLetters();
+        }
+        int count = Math.min(max, BrokerClient.MAX_IN_FLIGHT_MESSAGES - unsettled.size());
+        long bytes = BrokerClient.MAX_IN_FLIGHT_BYTES - unsettledBytes;
+        if (count <= 0 || bytes <= 0) {
+            return List.of();
+        }
+        List<OutboundMessage> fresh = new ArrayList<>();
+        for (OutboundMessage message : fetch(count, bytes, wait)) {
+            if (message.consumerSequence() > lastConsumerSequence + 1) {
+                throw ConnectorException.retry(
+                        Cause.STREAM, "A delivery was lost, or another client reads from the connector's consumer.");
+            }
+            lastConsumerSequence = message.consumerSequence();
+            undelivered = message.remaining();
+            if (alreadySent.contains(message.key())) {
+                send(new Ack(message.ackSubject(), ACK));
+            } else if (held.putIfAbsent(message.key(), message.ackSubject()) == null) {
+                unsettled.put(message.key(), message);
+                unsettledBytes += message.size();
+                fresh.add(message);
+            }
+        }
+        if (fresh.isEmpty() && undelivered > 0) {
+            reportLag(consumer.info());
+        } else {
+            context.progress().lag(undelivered + unsettled.size());
+        }
+        return fresh;
+    }
+
+    /** The pulled messages that are neither acknowledged nor rejected, in delivery order. */
+    public List<OutboundMessage> unsettled() {
+        return List.copyOf(unsettled.values());
+    }
+
+    /** Sends acknowledgements. {@link #awaitAcks} waits for the broker's replies. */
+    public void ack(Collection<OutboundMessage> messages) {
+        messages.forEach(message -> settle(message, ACK));
+    }
+
+    /** Follows {@code on_error}: terminates the message into the dead letters, or throws to stall the connector. */
+    public void reject(OutboundMessage message, String reason) {
+        if (context.definition().onError() != Definition.OnError.DEAD_LETTER) {
+            throw ConnectorException.stall(
+                    Cause.MESSAGE, "Message " + message.key().sequence() + " cannot be delivered: " + reason + ".");
+        }
+        settle(message, ("+TERM " + reason).getBytes(UTF_8));
+        deadLettersMayWait = true;
+        context.progress().deadLettered(1);
+    }
+
+    /** Returns once the broker has stored every acknowledgement and rejection. */
+    public void awaitAcks() throws InterruptedException {
+        long resendsLeft = BrokerClient.MAX_REPLY_WAIT.dividedBy(ACK_RESEND_INTERVAL);
+        while (!unconfirmed.isEmpty()) {
+            Message reply = broker.next(System.nanoTime() + ACK_RESEND_INTERVAL.toNanos());
+            if (reply == null && --resendsLeft == 0) {
+                throw BrokerClient.unavailable();
+            } else if (reply == null) {
+                unconfirmed.forEach((id, ack) -> broker.send(ack.subject(), id, null, ack.body()));
+            } else if (!isDelivery(reply)) {
+                confirm(reply);
+            }
+        }
+        held.keySet().retainAll(unsettled.keySet());
+    }
+
+    /**
+     * Reports a failure of the destination and waits, keeping the unsettled messages for another attempt.
+     *
+     * @throws ConnectorException {@code failure}, if one of them has left the stream, so that the connector starts again without it
+     */
+    public void pause(ConnectorException failure, Duration time) throws InterruptedException {
+        context.progress().failing(failure);
+        awaitAcks();
+        if (!context.stop().await(time)) {
+            JsonNode info = consumer.info();
+            reportLag(info);
+            if (info.path("num_ack_pending").asLong() < unsettled.size()) {
+                throw failure;
+            }
+        }
+    }
+
+    /** Makes one pull request and reads until it ends. A {@code maxBytes} of 0 sets no limit. */
+    private List<OutboundMessage> fetch(long count, long maxBytes, Duration wait) throws InterruptedException {
+        long id = nextId++;
+        String request = "{\"no_wait\":true,\"batch\":" + count + ",\"max_bytes\":" + maxBytes + ",\"expires\":"
+                + wait.toNanos() + "}";
+        broker.send(consumer.pullSubject(), id, null, request.getBytes(UTF_8));
+        long patience = wait.plus(BrokerClient.MAX_REPLY_WAIT).toNanos();
+        List<OutboundMessage> messages = new ArrayList<>();
+        long bytes = 0;
+        while (messages.size() < count && (maxBytes == 0 || bytes != maxBytes)) {
+            Message received = broker.next(System.nanoTime() + patience);
+            if (received == null) {
+                throw BrokerClient.unavailable();
+            } else if (isDelivery(received)) {
+                messages.add(new OutboundMessage(stream.identity(), received));
+                bytes += messages.getLast().size();
+            } else if (broker.requestId(received) != id) {
+                confirm(received);
+            } else {
+                String status = BrokerClient.status(received);
+                if (status.startsWith("409 Message Size")) {
+                    // A message that is larger than the whole window travels alone.
+                    return messages.isEmpty() && unsettled.isEmpty() ? fetch(1, 0, wait) : messages;
+                } else if (status.startsWith("404") || status.startsWith("408")) {
+                    return messages;
+                }
+                throw ConnectorException.retry(
+                        Cause.STREAM, "The connector's consumer is unavailable: " + status + ".");
+            }
+        }
+        return messages;
+    }
+
+    private static boolean isDelivery(Message message) {
+        return !message.getReplyTo().endsWith(":");
+    }
+
+    private void settle(OutboundMessage message, byte[] body) {
+        if (unsettled.remove(message.key()) != null) {
+            unsettledBytes -= message.size();
+            send(new Ack(message.ackSubject(), body));
+        }
+    }
+
+    private void send(Ack ack) {
+        unconfirmed.put(nextId, ack);
+        broker.send(ack.subject(), nextId++, null, ack.body());
+    }
+
+    private void confirm(Message reply) {
+        if (BrokerClient.status(reply).isEmpty()) {
+            unconfirmed.remove(broker.requestId(reply));
+        }
+    }
+
+    private void reportLag(JsonNode info) {
+        undelivered = info.path("num_pending").asLong();
+        context.progress().lag(undelivered + info.path("num_ack_pending").asLong());
+    }
+
+    private void keepAlive(Duration interval) {
+        try {
+            while (!context.stop().await(interval)) {
+                try {
+                    if (!held.isEmpty()) {
+                        held.values().forEach(subject -> broker.send(subject, "+WPI"));
+                        reportLag(consumer.info());
+                    }
+                } catch (ConnectorException unavailable) {
+                    // The connector's thread meets the same failure and reports it.
+                }
+            }
+        } catch (InterruptedException closed) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void close() {
+        keepAlive.interrupt();
+        broker.close();
+    }
+}

@@ -1,0 +1,56 @@
+package io.penstock.connectors.webhook;
+
+import io.penstock.connectorapi.Cause;
+import io.penstock.connectors.spi.ConnectorException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
+import java.util.Objects;
+
+/**
+ * An endpoint's answer to a POST. Its body is never kept, so a tenant cannot read pages through a connector.
+ *
+ * @param retryAfter the value of that header, or null
+ */
+record Answer(int status, String retryAfter) {
+    static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
+
+    boolean isSuccess() {
+        return status / 100 == 2;
+    }
+
+    /** Whether the endpoint objects to the message itself, so that a retry cannot help. */
+    boolean rejectsMessage() {
+        return status == 400 || status == 413 || status == 415 || status == 422 || status == 431;
+    }
+
+    ConnectorException failure() {
+        String reason = "The endpoint answered " + status + ".";
+        return switch (status) {
+            case 401 ->
+                ConnectorException.retry(Cause.LOGIN, reason + " Check the authorization and the signing secret.");
+            case 403 -> ConnectorException.retry(Cause.PERMISSION, reason);
+            case 404, 410 -> ConnectorException.retry(Cause.NOT_FOUND, reason + " Check the URL.");
+            default ->
+                ConnectorException.retry(
+                        Cause.DESTINATION, status / 100 == 3 ? reason + " Redirects are not followed." : reason);
+        };
+    }
+
+    /** The pause that {@code Retry-After} asks for, in seconds or as a date. Zero if it is absent or malformed. */
+    Duration pause(Instant now) {
+        String text = Objects.toString(retryAfter, "0").strip();
+        try {
+            long seconds = text.matches("\\d{1,18}")
+                    ? Long.parseLong(text)
+                    : ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME)
+                                    .toEpochSecond()
+                            - now.getEpochSecond();
+            return Duration.ofSeconds(Math.clamp(seconds, 0, MAX_RETRY_AFTER.toSeconds()));
+        } catch (DateTimeParseException malformed) {
+            return Duration.ZERO;
+        }
+    }
+}
