@@ -1,4 +1,4 @@
-# A scrape configuration for three machines that each run a node and the three services.
+# A scrape configuration for three machines that each run a node, the three services and a connector worker.
 # The rules and dashboards rely on these job names.
 global:
   scrape_interval: 15s
@@ -35,3 +35,8 @@ scrape_configs:
     metrics_path: /q/metrics
     static_configs:
       - targets: [a.penstock.internal:9082, b.penstock.internal:9082, c.penstock.internal:9082]
+
+  - job_name: penstock-connectors
+    metrics_path: /q/metrics
+    static_configs:
+      - targets: [a.penstock.internal:8092, b.penstock.internal:8092, c.penstock.internal:8092]
