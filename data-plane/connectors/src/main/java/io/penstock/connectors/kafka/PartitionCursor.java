@@ -1,0 +1,62 @@
+package io.penstock.connectors.kafka;
+
+import io.penstock.connectors.stream.InboundMessage;
+
+/** Tracks how far one partition is copied, and numbers its records for the stream. A record's number is its offset plus one. */
+final class PartitionCursor {
+    private final String subject;
+    private final String producer;
+
+    /** Every record below this offset is stored, skipped or a dead letter. */
+    private long settled;
+
+    private long fetched;
+    private long lastNumber;
+
+    /**
+     * A fetched record that is not settled.
+     *
+     * @param previous the number of the partition's record before it
+     */
+    record Pending(PartitionCursor cursor, long offset, long previous, InboundMessage message) {
+        /** Adds the producer headers. A settled predecessor is not named, because it may have become a dead letter. */
+        InboundMessage numbered() {
+            return message.producer(cursor.producer, offset + 1, previous > cursor.settled ? previous : 0);
+        }
+
+        void settle() {
+            cursor.settled = offset + 1;
+        }
+    }
+
+    PartitionCursor(String subject, String producer, long start) {
+        this.subject = subject;
+        this.producer = producer;
+        this.settled = start;
+        this.fetched = start;
+    }
+
+    String subject() {
+        return subject;
+    }
+
+    Pending add(long offset, InboundMessage message) {
+        Pending pending = new Pending(this, offset, lastNumber, message);
+        lastNumber = offset + 1;
+        return pending;
+    }
+
+    /** Notes the consumer's next offset, which also passes transaction markers and aborted records. */
+    void fetchedUpTo(long offset) {
+        fetched = offset;
+    }
+
+    /** The offset from which a new runner has to read. */
+    long position() {
+        return settled >= lastNumber ? Math.max(settled, fetched) : settled;
+    }
+
+    long lag(long end) {
+        return Math.max(0, Math.max(end, fetched) - position());
+    }
+}

@@ -1,0 +1,64 @@
+package io.penstock.connectors.kafka;
+
+import io.penstock.connectorapi.Cause;
+import io.penstock.connectors.spi.ConnectorException;
+import io.penstock.connectors.stream.MessageKey;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Lists the messages of one transaction, as the metadata of an offset that is committed with them. The next runner
+ * acknowledges these messages instead of writing them again.
+ *
+ * <p>The text is stored in tenants' Kafka clusters, so it must stay readable. It is the consumer's creation time and a
+ * semicolon, then {@code delta[@redrive time],} for each message, with numbers in base 36.
+ *
+ * @param messages how many of the offered messages fit
+ */
+record Receipt(String text, int messages) {
+    /** Kafka's default for {@code offset.metadata.max.bytes}. */
+    static final int MAX_BYTES = 4_096;
+
+    private static final int RADIX = 36;
+
+    static Receipt of(Instant consumerCreated, List<MessageKey> keys) {
+        StringBuilder text = new StringBuilder(consumerCreated + ";");
+        long previous = 0;
+        int messages = 0;
+        for (MessageKey key : keys) {
+            String redriven = key.redrivenAt() == 0 ? "" : "@" + Long.toString(key.redrivenAt(), RADIX);
+            String entry = Long.toString(key.sequence() - previous, RADIX) + redriven + ",";
+            if (text.length() + entry.length() > MAX_BYTES) {
+                break;
+            }
+            text.append(entry);
+            previous = key.sequence();
+            messages++;
+        }
+        return new Receipt(text.toString(), messages);
+    }
+
+    /** Returns the listed messages, or none if the text belongs to another consumer. */
+    static Set<MessageKey> parse(String text, Instant consumerCreated) {
+        String prefix = consumerCreated + ";";
+        if (!text.startsWith(prefix)) {
+            return Set.of();
+        }
+        Set<MessageKey> keys = new HashSet<>();
+        long sequence = 0;
+        try {
+            for (String entry : text.substring(prefix.length()).split(",", 0)) {
+                String[] parts = entry.split("@", 2);
+                sequence += Long.parseLong(parts[0], RADIX);
+                keys.add(new MessageKey(sequence, parts.length == 1 ? 0 : Long.parseLong(parts[1], RADIX)));
+            }
+        } catch (NumberFormatException e) {
+            throw ConnectorException.stall(
+                    Cause.POSITION_LOST,
+                    "The offset metadata of the connector's Kafka group was changed. Reset the connector.");
+        }
+        return keys;
+    }
+}

@@ -1,0 +1,80 @@
+package io.penstock.connectors.kafka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.penstock.connectorapi.Cause;
+import io.penstock.connectorapi.Definition;
+import io.penstock.connectors.spi.ConnectorException;
+import io.penstock.connectors.stream.InboundMessage;
+import io.penstock.connectors.stream.OutboundMessage;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.function.Function;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.InvalidRecordException;
+
+/** Converts between Kafka records and stream messages. */
+final class RecordMapping {
+    private static final String KEY = "Penstock-Kafka-Key";
+    private static final String TOMBSTONE = "Penstock-Kafka-Tombstone";
+
+    private RecordMapping() {}
+
+    static InboundMessage toMessage(String subject, ConsumerRecord<byte[], byte[]> record) {
+        InboundMessage message = new InboundMessage(subject, record.value())
+                .set("Penstock-Kafka-Topic", record.topic())
+                .set("Penstock-Kafka-Partition", Integer.toString(record.partition()))
+                .set("Penstock-Kafka-Offset", Long.toString(record.offset()))
+                .set("Penstock-Kafka-Timestamp", Long.toString(record.timestamp()));
+        if (record.key() != null) {
+            message.set(KEY, Base64.getEncoder().encodeToString(record.key()));
+        }
+        if (record.value() == null) {
+            message.set(TOMBSTONE, "true");
+        }
+        record.headers().forEach(header -> message.copy(header.key(), header.value()));
+        return message;
+    }
+
+    /** The function throws {@link InvalidRecordException} for a message whose key cannot be read. */
+    static Function<OutboundMessage, ProducerRecord<byte[], byte[]>> toRecords(Definition.Kafka kafka) {
+        Function<OutboundMessage, byte[]> keys = keys(kafka.key());
+        return message -> {
+            boolean tombstone =
+                    message.payload().length == 0 && Arrays.equals(message.header(TOMBSTONE), "true".getBytes(UTF_8));
+            ProducerRecord<byte[], byte[]> record =
+                    new ProducerRecord<>(kafka.topic(), keys.apply(message), tombstone ? null : message.payload());
+            message.headers().forEach(header -> record.headers().add(header.name(), header.value()));
+            return record;
+        };
+    }
+
+    /** A message that lacks the token or header gets no key. */
+    private static Function<OutboundMessage, byte[]> keys(String rule) {
+        String[] parts = rule.split(":", 2);
+        return switch (parts[0]) {
+            case "subject" -> message -> message.subject().getBytes(UTF_8);
+            case "token" -> message -> token(message.subject(), Integer.parseInt(parts[1]));
+            case "header" -> message -> message.header(parts[1]);
+            case "original" -> RecordMapping::originalKey;
+            case "none" -> _ -> null;
+            default ->
+                throw ConnectorException.stall(Cause.INTERNAL, "This worker does not know the key rule " + rule + ".");
+        };
+    }
+
+    private static byte[] token(String subject, int position) {
+        String[] tokens = subject.split("\\.", -1);
+        return position <= tokens.length ? tokens[position - 1].getBytes(UTF_8) : null;
+    }
+
+    private static byte[] originalKey(OutboundMessage message) {
+        byte[] encoded = message.header(KEY);
+        try {
+            return encoded == null ? null : Base64.getDecoder().decode(encoded);
+        } catch (IllegalArgumentException e) {
+            throw new InvalidRecordException(KEY + " is not base64");
+        }
+    }
+}

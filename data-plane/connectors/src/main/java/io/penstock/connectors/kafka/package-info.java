@@ -1,0 +1,2 @@
+/** The connectors {@code kafka_in} and {@code kafka_out}. */
+package io.penstock.connectors.kafka;
