@@ -22,4 +22,9 @@ public record Report(
         long copied,
         long skipped,
         long deadLettered,
-        Map<String, String> positions) {}
+        Map<String, String> positions) {
+    public Report withState(ConnectorState state, Cause cause, String reason) {
+        return new Report(
+                id, epoch, state, cause, reason, lag, lastSuccessAt, copied, skipped, deadLettered, positions);
+    }
+}
