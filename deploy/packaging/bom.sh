@@ -2,7 +2,7 @@
 # Sourced by package.sh: one bill of materials for all packages.
 
 CYCLONEDX_PLUGIN=org.cyclonedx:cyclonedx-maven-plugin:2.9.3
-SHIPPED_MODULES=data-plane/server,data-plane/move-in,account-service/service,control-plane,billing,deploy/admin,local-stack
+SHIPPED_MODULES=data-plane/server,data-plane/move-in,data-plane/connectors,account-service/service,control-plane,billing,deploy/admin,local-stack
 
 # Prints "package URL, tab, licence" for what neither Maven nor npm lists. The licence may be empty.
 other_components() {

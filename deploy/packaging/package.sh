@@ -32,7 +32,7 @@ Usage: ./penstock package [OPTIONS] [PART ...]      into target/release, with SH
 
   archive    the whole product with its Java runtime, Keycloak and PostgreSQL
   broker     the broker alone with its Java runtime
-  images     OCI archives of broker, account-service, control-plane, billing and admin
+  images     OCI archives of broker, account-service, control-plane, billing, connectors and admin
   provider   the Terraform provider in the layout of a mirror
   chart      the Helm chart
   bom        the bill of materials, in CycloneDX JSON

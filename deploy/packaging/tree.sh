@@ -72,9 +72,10 @@ stage_programs() {
   cp -a "$ROOT/control-plane/target/quarkus-app" "$TREE/lib/control-plane"
   cp -a "$BILLING_APP" "$TREE/lib/billing"
   stage_jar admin "$ADMIN_JAR"
+  stage_jar connectors "$ROOT/data-plane/connectors/target/penstock-connectors.jar"
   stage_postgres_client
   cp -al "$STAGE/postgresql-client" "$TREE/lib/postgresql-client"
-  for name in account-service control-plane billing penstock-admin; do install "$PACKAGING/launchers/program.sh" "$TREE/bin/$name"; done
+  for name in account-service control-plane billing connectors penstock-admin; do install "$PACKAGING/launchers/program.sh" "$TREE/bin/$name"; done
   mkdir -p "$TREE/share/sql"
   cp -a "$ROOT/control-plane/src/main/keycloak" "$ROOT/billing/plans.yaml" "$TREE/share"
   for name in control-plane billing; do cp -a "$ROOT/$name/src/main/sql/roles.sql" "$TREE/share/sql/$name-roles.sql"; done

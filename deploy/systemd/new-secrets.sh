@@ -22,6 +22,7 @@ key() { head -c 32 /dev/urandom | base64; }
 password() { head -c 24 /dev/urandom | od -An -v -tx1 | tr -d ' \n'; }
 
 control_to_accounts=$(key) billing_to_accounts=$(key) control_to_billing=$(key) operator=$(key)
+connectors_to_control=$(key) connectors_to_accounts=$(key)
 accounts_db=$(password) control_owner=$(password) control_app=$(password) billing_owner=$(password) billing_app=$(password)
 keycloak_db=$(password) backup_db=$(password) console_client=$(password) admin_client=$(password)
 
@@ -32,6 +33,7 @@ cat >secrets/account-service.env <<TEXT
 QUARKUS_DATASOURCE_PASSWORD=$accounts_db
 PENSTOCK_STATEMENT_SECRET=$control_to_accounts
 PENSTOCK_STATEMENT_BILLING_SECRET=$billing_to_accounts
+PENSTOCK_STATEMENT_CONNECTORS_SECRET=$connectors_to_accounts
 PENSTOCK_STATEMENT_OPERATOR_SECRET=$operator
 TEXT
 
@@ -42,6 +44,7 @@ QUARKUS_OIDC_CREDENTIALS_SECRET=$console_client
 QUARKUS_KEYCLOAK_ADMIN_CLIENT_CLIENT_SECRET=$admin_client
 PENSTOCK_SESSION_SECRET=$(key)
 PENSTOCK_STATEMENT_SECRET=$control_to_accounts
+PENSTOCK_STATEMENT_CONNECTORS_SECRET=$connectors_to_control
 PENSTOCK_BILLING_SECRET=$control_to_billing
 TEXT
 
@@ -50,6 +53,11 @@ QUARKUS_DATASOURCE_PASSWORD=$billing_app
 QUARKUS_FLYWAY_PASSWORD=$billing_owner
 PENSTOCK_STATEMENT_SECRET=$control_to_billing
 PENSTOCK_ACCOUNT_SERVICE_SECRET=$billing_to_accounts
+TEXT
+
+cat >secrets/connectors.env <<TEXT
+PENSTOCK_CONNECTORS_HEARTBEAT_SECRET=$connectors_to_control
+PENSTOCK_CONNECTORS_GRANT_SECRET=$connectors_to_accounts
 TEXT
 
 cat >secrets/admin.env <<TEXT

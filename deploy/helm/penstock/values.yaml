@@ -19,6 +19,7 @@ images:
   accountService: {repository: penstock/account-service, tag: "", digest: ""}
   controlPlane: {repository: penstock/control-plane, tag: "", digest: ""}
   billing: {repository: penstock/billing, tag: "", digest: ""}
+  connectors: {repository: penstock/connectors, tag: "", digest: ""}
   admin: {repository: penstock/admin, tag: "", digest: ""}
 
 tls:
@@ -154,7 +155,7 @@ controlPlane:
     requests: {cpu: 500m, memory: 1Gi}
     limits: {memory: 1Gi}
   javaOptions: ""
-  # Public ranges of your own, which tenants' webhooks and identity providers must not point to.
+  # Public ranges of your own, which tenants' webhooks, connectors and identity providers must not point to.
   deniedNetworks: []
 
 billing:
@@ -168,6 +169,20 @@ billing:
   catalogConfigMap: ""
   # Reads stripe-secret-key and stripe-webhook-secret from the Secret.
   stripe: false
+
+# The workers that run tenants' connectors. They need the Secret's keys connectors-to-control-plane and
+# connectors-to-account-service.
+connectors:
+  enabled: false
+  replicas: 3
+  # Runners of each worker. Each account with connectors needs one. Allow 512Mi for each, and 1Gi more.
+  maxRunners: 6
+  resources:
+    requests: {cpu: 500m, memory: 4Gi}
+    limits: {memory: 4Gi}
+  javaOptions: ""
+  # Private ranges that every tenant's connectors may reach.
+  allowedNetworks: []
 
 # The hook that creates Keycloak's realm, or brings it to this release's state, before each install and upgrade.
 realm:
@@ -213,7 +228,8 @@ networkPolicy:
   # Peers that may read metrics and the nodes' monitoring pages. Default: nobody.
   metricsFrom: []
   # Egress rules. A workload that has any may reach only DNS, the chart's pods that it calls, and what they allow.
-  egress: {broker: [], accountService: [], controlPlane: [], billing: [], backup: []}
+  # Connector workers are always limited in this way, and may also reach public addresses and connectors.allowedNetworks.
+  egress: {broker: [], accountService: [], controlPlane: [], billing: [], connectors: [], backup: []}
 
 monitoring:
   # For the PodMonitors and the PrometheusRule, where Prometheus selects them by label.

@@ -13,6 +13,11 @@ case ${self##*/} in
     export PATH="$lib/postgresql-client/bin:$PATH"
     set -- -Dpenstock.launcher="${lib%/lib}/bin/penstock" -jar "$lib/admin/penstock-admin.jar" "$@"
     ;;
+  # The worker leaves the memory to its runners, which are JVMs of their own.
+  connectors)
+    PENSTOCK_JAVA_OPTS="-Xmx96m ${PENSTOCK_JAVA_OPTS-}"
+    set -- -jar "$lib/connectors/penstock-connectors.jar" "$@"
+    ;;
   *) set -- -Djava.util.logging.manager=org.jboss.logmanager.LogManager -jar "$lib/${self##*/}/quarkus-run.jar" "$@" ;;
 esac
 

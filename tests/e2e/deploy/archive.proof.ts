@@ -47,7 +47,12 @@ test('the checksums verify and cover every file', () => {
   const verified = execFileSync('sha256sum', ['--check', 'SHA256SUMS'], { cwd: release, encoding: 'utf8' });
   const files = readdirSync(release, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
   expect(verified.match(/: OK$/gm)).toHaveLength(files.length - 1);
-  for (const name of [`penstock-${version}.tgz`, `images/broker-${version}.tar`, `penstock-${version}.cdx.json`]) {
+  for (const name of [
+    `penstock-${version}.tgz`,
+    `images/broker-${version}.tar`,
+    `images/connectors-${version}.tar`,
+    `penstock-${version}.cdx.json`,
+  ]) {
     expect(verified).toContain(`${name}: OK`);
   }
 });
@@ -133,6 +138,7 @@ test('the archive, read-only and without a JDK, takes a normal user from sign-up
     say(`ready after ${((performance.now() - began) / 1000).toFixed(1)} s`);
     const stack = JSON.parse(penstock('status', '--json')) as Addresses & { services: { name: string; pid: number }[] };
     useAddresses(stack);
+    expect(stack.services.map((service) => service.name)).toContain('connectors');
 
     const account = await signUp(page, person('archive'), 'code');
     const creds = await downloadCredential(page, account, 'first-app');

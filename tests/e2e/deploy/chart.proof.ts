@@ -42,6 +42,7 @@ const ALL_OPTIONS = {
     ...{ extraVolumes: [{ name: 'more', emptyDir: {} }], extraVolumeMounts: [{ name: 'more', mountPath: '/more' }] },
   },
   billing: { stripe: true, catalogConfigMap: 'plans' },
+  connectors: { enabled: true, allowedNetworks: ['10.8.0.0/24'] },
   backup: { location: '', claim: 'backups', restore: { name: 'latest' } },
   networkPolicy: {
     egress: { accountService: [{ ports: [{ port: 5432 }] }] },
@@ -147,6 +148,41 @@ test("an entry of extraEnv replaces the chart's variable", async () => {
     expect(output).toMatch(new RegExp(`name: ${name}\\s+value: replaced`));
     expect(output.split(name).length, name).toBe(plain.output.split(name).length);
   }
+});
+
+test('connector workers are off by default, and reach only what they need once they are on', async () => {
+  const render = async (values: object) =>
+    (await helm(['template', 'penstock', CHART, '--kube-version=1.34.0'], EXAMPLE, values)).output;
+  expect(await render({})).not.toContain('connectors-to-');
+
+  interface Peer {
+    podSelector?: { matchLabels: Labels };
+    ipBlock?: { cidr: string; except?: string[] };
+  }
+  const { items } = JSON.parse(
+    kubectl(
+      ['apply', '--dry-run=server', '-o', 'json', '-f', '-'],
+      await render({ connectors: ALL_OPTIONS.connectors }),
+    ),
+  ) as {
+    items: (Named & { kind: string; spec: { egress?: { to?: Peer[] }[] } })[];
+  };
+  const holders = (key: string) =>
+    items
+      .filter((item) => JSON.stringify(item).includes(key))
+      .map(component)
+      .sort();
+  expect(holders('connectors-to-account-service')).toEqual(['account-service', 'connectors']);
+  expect(holders('connectors-to-control-plane')).toEqual(['connectors', 'control-plane']);
+
+  const policy = items.find((item) => item.kind === 'NetworkPolicy' && component(item) === 'connectors');
+  const peers = policy?.spec.egress?.flatMap((rule) => rule.to ?? []) ?? [];
+  expect(
+    peers.map((peer) => peer.ipBlock?.cidr ?? peer.podSelector?.matchLabels['app.kubernetes.io/component']),
+  ).toEqual(['account-service', 'broker', 'control-plane', '0.0.0.0/0', '2000::/3', '10.8.0.0/24']);
+  expect(peers.flatMap((peer) => peer.ipBlock?.except ?? [])).toEqual(
+    expect.arrayContaining(['10.0.0.0/8', '169.254.0.0/16', '172.16.0.0/12', '192.168.0.0/16']),
+  );
 });
 
 test('wrong values are refused by name', async () => {

@@ -195,6 +195,8 @@ test('the sample starts in production mode, serves through its balancer and is b
   for (const host of ['10.0.1.1', '10.0.2.1', '10.0.3.1']) await answers(`https://${host}:8222/healthz`);
   await answers('https://10.0.0.10:8082/q/health/ready');
   await answers('https://console.example.com/q/health/ready');
+  start('connectors', a.command('connectors'));
+  await answers('http://10.0.1.1:8092/q/health/ready');
 
   const creds = join(work, 'system.creds');
   const backup = a.command('backup');

@@ -47,6 +47,13 @@ labels:
 {{- concat (list "account-service" "control-plane") (ternary (list "billing") list .Values.billing.enabled) | toJson -}}
 {{- end }}
 
+{{/* The installed components that run all the time, as a JSON list. */}}
+{{- define "penstock.components" -}}
+{{- $components := concat (list "broker") (include "penstock.services" . | fromJsonArray) -}}
+{{- if (.Values.connectors).enabled }}{{ $components = append $components "connectors" }}{{ end -}}
+{{- toJson $components -}}
+{{- end }}
+
 {{- define "penstock.port" -}}
 {{- get (dict "control-plane" 8080 "account-service" 8081 "billing" 8082) (last .) -}}
 {{- end }}

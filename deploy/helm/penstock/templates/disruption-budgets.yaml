@@ -1,4 +1,4 @@
-{{- range include "penstock.services" . | fromJsonArray | concat (list "broker") }}
+{{- range include "penstock.components" . | fromJsonArray }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

@@ -1,16 +1,29 @@
 {{- if .Values.networkPolicy.enabled }}
 {{- $policy := .Values.networkPolicy }}
-{{- $services := include "penstock.services" . | fromJsonArray }}
-{{- $installed := concat (list "broker") $services (ternary (list "backup") list .Values.backup.enabled) }}
+{{- $installed := concat (include "penstock.components" . | fromJsonArray) (ternary (list "backup") list .Values.backup.enabled) }}
 {{- /* Every call between the chart's pods. */}}
 {{- $calls := list
   (dict "to" "broker" "ports" (list 6222 6322) "from" (list "broker"))
   (dict "to" "broker" "ports" (list 4222) "from" (list "account-service" "control-plane" "billing" "backup"))
   (dict "to" "account-service" "ports" (list 8081) "from" (list "broker" "control-plane" "billing" "backup"))
   (dict "to" "billing" "ports" (list 8082) "from" (list "control-plane")) }}
+{{- if has "connectors" $installed }}
+{{- range $to, $port := dict "broker" 4222 "account-service" 8081 "control-plane" 8080 }}
+{{- $calls = append $calls (dict "to" $to "ports" (list $port) "from" (list "connectors")) }}
+{{- end }}
+{{- end }}
 {{- $public := dict "broker" (include "penstock.listeners" . | fromYaml | values | sortAlpha) "control-plane" (list 8080) }}
 {{- range $component := $installed }}
 {{- $egress := get $policy.egress (include "penstock.key" (list $ $component)) }}
+{{- if eq $component "connectors" }}
+{{- /* A second barrier behind the worker's own check of tenants' addresses. */}}
+{{- $private := list "0.0.0.0/8" "10.0.0.0/8" "100.64.0.0/10" "127.0.0.0/8" "168.63.129.16/32" "169.254.0.0/16" "172.16.0.0/12" "192.168.0.0/16" "198.18.0.0/15" "224.0.0.0/3" }}
+{{- $peers := list (dict "ipBlock" (dict "cidr" "0.0.0.0/0" "except" $private)) (dict "ipBlock" (dict "cidr" "2000::/3")) }}
+{{- range $.Values.connectors.allowedNetworks }}
+{{- $peers = append $peers (dict "ipBlock" (dict "cidr" .)) }}
+{{- end }}
+{{- $egress = append ($egress | default list) (dict "to" $peers) }}
+{{- end }}
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy

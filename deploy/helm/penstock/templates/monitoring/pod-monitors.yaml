@@ -1,6 +1,6 @@
 {{- $monitor := .Values.monitoring.podMonitor }}
 {{- if $monitor.enabled }}
-{{- range include "penstock.services" . | fromJsonArray | concat (list "broker") }}
+{{- range include "penstock.components" . | fromJsonArray }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
@@ -16,8 +16,9 @@ spec:
   podMetricsEndpoints:
     - port: metrics
       path: {{ ternary "/metrics" "/q/metrics" (eq . "broker") }}
-      scheme: https
+      scheme: {{ ternary "http" "https" (eq . "connectors") }}
       interval: {{ $monitor.interval }}
+      {{- if ne . "connectors" }}
       tlsConfig:
         {{- $console := eq . "control-plane" }}
         serverName: {{ ternary $.Values.console.host (include "penstock.host" (list $ .)) $console }}
@@ -25,6 +26,7 @@ spec:
         ca:
           secret: {name: {{ $.Values.tls.ca.secret | quote }}, key: {{ $.Values.tls.ca.key | quote }}}
         {{- end }}
+      {{- end }}
       # The alert rules and dashboards select by job. A pod's name outlives its address.
       relabelings:
         - {action: replace, targetLabel: job, replacement: penstock-{{ . }}}

@@ -69,6 +69,10 @@ secrets:
   PENSTOCK_STATEMENT_SECRET_ALTERNATE: control-plane-to-account-service-alternate?
   PENSTOCK_STATEMENT_OPERATOR_SECRET: operator
   PENSTOCK_STATEMENT_OPERATOR_SECRET_ALTERNATE: operator-alternate?
+  {{- if (.Values.connectors).enabled }}
+  PENSTOCK_STATEMENT_CONNECTORS_SECRET: connectors-to-account-service
+  PENSTOCK_STATEMENT_CONNECTORS_SECRET_ALTERNATE: connectors-to-account-service-alternate?
+  {{- end }}
   {{- if .Values.billing.enabled }}
   PENSTOCK_STATEMENT_BILLING_SECRET: billing-to-account-service
   PENSTOCK_STATEMENT_BILLING_SECRET_ALTERNATE: billing-to-account-service-alternate?
@@ -122,6 +126,10 @@ secrets:
   PENSTOCK_SESSION_SECRET_ALTERNATE: session-alternate?
   PENSTOCK_KEYCLOAK_CONSOLE_SECRET_ALTERNATE: console-client-alternate?
   PENSTOCK_KEYCLOAK_ADMIN_SECRET_ALTERNATE: control-plane-client-alternate?
+  {{- if (.Values.connectors).enabled }}
+  PENSTOCK_STATEMENT_CONNECTORS_SECRET: connectors-to-control-plane
+  PENSTOCK_STATEMENT_CONNECTORS_SECRET_ALTERNATE: connectors-to-control-plane-alternate?
+  {{- end }}
   PENSTOCK_STATEMENT_SECRET: control-plane-to-account-service
   {{- if .Values.billing.enabled }}
   PENSTOCK_BILLING_SECRET: control-plane-to-billing

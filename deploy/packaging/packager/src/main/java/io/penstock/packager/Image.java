@@ -17,6 +17,11 @@ record Image(String name, String program, List<String> layers, Map<String, Strin
             service("control-plane"),
             service("billing"),
             new Image(
+                    "connectors",
+                    "connectors",
+                    List.of("lib/connectors/lib", "lib/connectors"),
+                    Map.of("PENSTOCK_CONNECTORS_HTTP_HOST", "0.0.0.0")),
+            new Image(
                     "admin",
                     "penstock-admin",
                     List.of("lib/postgresql-client", "lib/admin/lib", "lib/admin"),
