@@ -1,0 +1,281 @@
+package io.penstock.schema.avro;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.penstock.schema.Definition;
+import io.penstock.schema.format.Budget;
+import io.penstock.schema.format.JsonSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.apache.avro.AvroRuntimeException;
+import org.apache.avro.NameValidator;
+import org.apache.avro.Schema;
+
+/**
+ * Builds Avro's schema objects from JSON. Avro's own parser reports no lines, and its check of default values has no
+ * bound.
+ */
+public final class AvroParser {
+    private static final int MAX_NAME_CHARS = 512;
+    private static final int OBJECT_STEPS = 16;
+    private static final String HAS_DEFAULT = "hasDefault";
+    private static final Set<String> PRIMITIVES =
+            Set.of("null", "boolean", "int", "long", "float", "double", "bytes", "string");
+
+    /** A schema, and its JSON with full names and primitives in their short form. */
+    public record Parsed(Schema schema, JsonNode normalised) {}
+
+    private record Default(Schema.Field field, JsonNode declaration) {}
+
+    private final JsonSource source;
+    private final Map<String, Schema> named;
+    private final Budget budget;
+    private final List<Default> defaults = new ArrayList<>();
+
+    private AvroParser(JsonSource source, Map<String, Schema> named, Budget budget) {
+        this.source = source;
+        this.named = named;
+        this.budget = budget;
+    }
+
+    public static Parsed parse(JsonSource source, Map<String, Definition> imports, Budget budget) {
+        Map<String, Schema> named = new HashMap<>();
+        for (Definition imported : new LinkedHashSet<>(imports.values())) {
+            new AvroParser(JsonSource.read(imported.content(), budget), named, budget).file();
+        }
+        return new AvroParser(source, named, budget).file();
+    }
+
+    static boolean hasDefault(Schema.Field field) {
+        return field.getProp(HAS_DEFAULT) != null;
+    }
+
+    private Parsed file() {
+        Parsed parsed = type(source.root(), "");
+        for (Default given : defaults) {
+            if (!fits(given.field.schema(), given.declaration.get("default"), 0)) {
+                throw source.mistake(
+                        given.declaration, "the default of field '" + given.field.name() + "' does not fit its type");
+            }
+        }
+        return parsed;
+    }
+
+    private Parsed type(JsonNode node, String namespace) {
+        budget.spend(OBJECT_STEPS);
+        try {
+            if (node.isTextual()) {
+                return byName(node, namespace);
+            }
+            if (node.isArray()) {
+                List<Parsed> branches = node.valueStream()
+                        .map(branch -> type(branch, namespace))
+                        .toList();
+                ArrayNode normalised = JsonNodeFactory.instance.arrayNode();
+                branches.forEach(branch -> normalised.add(branch.normalised));
+                return new Parsed(
+                        Schema.createUnion(branches.stream().map(Parsed::schema).toList()), normalised);
+            }
+            if (!node.isObject()) {
+                throw source.mistake(node, "a type is a name in quotes, an object or a list, not " + node);
+            }
+            return declaration(node, namespace);
+        } catch (AvroRuntimeException | UnsupportedOperationException e) {
+            throw source.mistake(node, e.getMessage());
+        }
+    }
+
+    private Parsed byName(JsonNode node, String namespace) {
+        String name = node.textValue();
+        Schema schema = PRIMITIVES.contains(name)
+                ? Schema.create(Schema.Type.valueOf(name.toUpperCase(Locale.ROOT)))
+                : named.getOrDefault(qualified(name, namespace), named.get(name));
+        if (schema == null) {
+            throw source.mistake(node, "unknown Avro type '" + name + "'; define it before its use or add a reference");
+        }
+        budget.spendBytes(schema.getFullName().length());
+        return new Parsed(schema, new TextNode(schema.getFullName()));
+    }
+
+    private Parsed declaration(JsonNode node, String namespace) {
+        ObjectNode out = copy(node);
+        String kind = text(node, "type");
+        Schema schema = switch (kind) {
+            case "record", "error" -> record(node, out, namespace);
+            case "enum" ->
+                define(
+                        node,
+                        Schema.createEnum(
+                                name(node, out, namespace),
+                                null,
+                                null,
+                                texts(node, "symbols"),
+                                node.path("default").textValue()));
+            case "fixed" -> define(node, Schema.createFixed(name(node, out, namespace), null, null, size(node)));
+            case "array" -> Schema.createArray(member(node, out, "items", namespace));
+            case "map" -> Schema.createMap(member(node, out, "values", namespace));
+            default -> member(node, out, "type", namespace);
+        };
+        if ((kind.equals("bytes") || kind.equals("fixed"))
+                && node.path("logicalType").asText().equals("decimal")) {
+            schema.addProp(AvroType.DECIMAL_SCALE, node.path("scale").asInt());
+        }
+        return new Parsed(schema, out.size() == 1 ? out.get("type") : out);
+    }
+
+    private Schema record(JsonNode node, ObjectNode out, String namespace) {
+        Schema record = define(node, Schema.createRecord(name(node, out, namespace), null, null, false));
+        Map<String, Schema.Field> fields = new LinkedHashMap<>();
+        ArrayNode normalised = out.putArray("fields");
+        for (JsonNode declared : list(node, "fields")) {
+            budget.spend(OBJECT_STEPS);
+            String name = identifier(declared, text(declared, "name"));
+            ObjectNode copy = copy(declared);
+            Schema.Field field = new Schema.Field(
+                    name, member(declared, copy, "type", Objects.requireNonNullElse(record.getNamespace(), "")));
+            aliases(declared).forEach(field::addAlias);
+            if (declared.has("default")) {
+                field.addProp(HAS_DEFAULT, "true");
+                defaults.add(new Default(field, declared));
+            }
+            if (!declared.path("order").asText("ignore").matches("(?i)ascending|descending|ignore")) {
+                throw source.mistake(declared, "\"order\" must be ascending, descending or ignore");
+            }
+            if (fields.put(name, field) != null) {
+                throw source.mistake(declared, "field '" + name + "' is defined twice");
+            }
+            normalised.add(copy);
+        }
+        record.setFields(List.copyOf(fields.values()));
+        return record;
+    }
+
+    private Schema define(JsonNode node, Schema schema) {
+        if (named.put(schema.getFullName(), schema) != null) {
+            throw source.mistake(node, "type '" + schema.getFullName() + "' is defined twice");
+        }
+        budget.spendBytes(
+                4L * schema.getFullName().length() * (1 + node.path("aliases").size()));
+        aliases(node).forEach(schema::addAlias);
+        return schema;
+    }
+
+    private String name(JsonNode node, ObjectNode out, String enclosing) {
+        String name = qualified(text(node, "name"), node.hasNonNull("namespace") ? text(node, "namespace") : enclosing);
+        for (String part : name.split("\\.", -1)) {
+            identifier(node, part);
+        }
+        out.put("name", shortEnough(node, name)).remove("namespace");
+        if (!name.contains(".") && !enclosing.isEmpty()) {
+            out.put("namespace", "");
+        }
+        return name;
+    }
+
+    private static String qualified(String name, String namespace) {
+        return name.contains(".") || namespace.isEmpty() ? name : namespace + "." + name;
+    }
+
+    private String identifier(JsonNode at, String name) {
+        if (!NameValidator.UTF_VALIDATOR.validate(name).isOK()) {
+            throw source.mistake(at, "'" + name + "' is not a name: use letters, digits and _, and no digit first");
+        }
+        return name;
+    }
+
+    private Schema member(JsonNode node, ObjectNode out, String key, String namespace) {
+        if (!node.hasNonNull(key)) {
+            throw source.mistake(node, "\"" + key + "\" is missing");
+        }
+        Parsed parsed = type(node.get(key), namespace);
+        out.set(key, parsed.normalised);
+        return parsed.schema;
+    }
+
+    private int size(JsonNode node) {
+        JsonNode size = node.path("size");
+        if (!size.isIntegralNumber() || !size.canConvertToInt() || size.intValue() < 0) {
+            throw source.mistake(node, "\"size\" must be a number of bytes");
+        }
+        return size.intValue();
+    }
+
+    private String text(JsonNode node, String key) {
+        if (!node.path(key).isTextual()) {
+            throw source.mistake(node, "\"" + key + "\" must be given as a string");
+        }
+        return shortEnough(node, node.get(key).textValue());
+    }
+
+    private String shortEnough(JsonNode at, String name) {
+        if (name.length() > MAX_NAME_CHARS) {
+            throw source.mistake(at, "a name may have " + MAX_NAME_CHARS + " characters");
+        }
+        return name;
+    }
+
+    private JsonNode list(JsonNode node, String key) {
+        if (!node.path(key).isArray()) {
+            throw source.mistake(node, "\"" + key + "\" must be given as a list");
+        }
+        return node.get(key);
+    }
+
+    private List<String> aliases(JsonNode node) {
+        return node.has("aliases") ? texts(node, "aliases") : List.of();
+    }
+
+    private List<String> texts(JsonNode node, String key) {
+        JsonNode list = list(node, key);
+        budget.spend(2L * list.size());
+        if (!list.valueStream().allMatch(JsonNode::isTextual)) {
+            throw source.mistake(list, "\"" + key + "\" must be a list of strings");
+        }
+        return list.valueStream()
+                .map(item -> shortEnough(item, item.textValue()))
+                .toList();
+    }
+
+    private static ObjectNode copy(JsonNode object) {
+        return JsonNodeFactory.instance.objectNode().setAll((ObjectNode) object);
+    }
+
+    private boolean fits(Schema schema, JsonNode value, int level) {
+        budget.spend(2);
+        return switch (schema.getType()) {
+            case NULL -> value.isNull();
+            case BOOLEAN -> value.isBoolean();
+            case INT -> value.isIntegralNumber() && value.canConvertToInt();
+            case LONG -> value.isIntegralNumber() && value.canConvertToLong();
+            case FLOAT, DOUBLE ->
+                value.isNumber() || List.of("NaN", "Infinity", "-Infinity").contains(value.asText());
+            case STRING, BYTES, FIXED -> value.isTextual();
+            case ENUM -> value.isTextual() && schema.hasEnumSymbol(value.textValue());
+            case ARRAY -> value.isArray() && allFit(schema.getElementType(), value, level);
+            case MAP -> value.isObject() && allFit(schema.getValueType(), value, level);
+            case UNION -> schema.getTypes().stream().anyMatch(branch -> fits(branch, value, level));
+            case RECORD -> {
+                budget.spend(schema.getFields().size());
+                yield value.isObject()
+                        && schema.getFields().stream()
+                                .allMatch(field -> value.has(field.name())
+                                        ? fits(field.schema(), value.get(field.name()), Budget.deeper(level))
+                                        : hasDefault(field));
+            }
+        };
+    }
+
+    private boolean allFit(Schema schema, JsonNode values, int level) {
+        return values.valueStream().allMatch(value -> fits(schema, value, Budget.deeper(level)));
+    }
+}

@@ -1,0 +1,106 @@
+package io.penstock.schema.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.networknt.schema.ExecutionContext;
+import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.keyword.KeywordValidator;
+import com.networknt.schema.path.NodePath;
+import io.penstock.schema.format.Budget;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.ToLongFunction;
+
+/** Charges a keyword's own work before the library does it. The keywords of subschemas charge themselves. */
+final class CountedKeyword implements KeywordValidator {
+    private final KeywordValidator delegate;
+    private final String keyword;
+    private final ToLongFunction<JsonNode> cost;
+    private final BooleanSupplier collectsAnnotations;
+
+    CountedKeyword(
+            String keyword,
+            KeywordValidator delegate,
+            ToLongFunction<JsonNode> cost,
+            BooleanSupplier collectsAnnotations) {
+        this.keyword = keyword;
+        this.delegate = delegate;
+        this.cost = cost;
+        this.collectsAnnotations = collectsAnnotations;
+    }
+
+    /** Returns the steps that a keyword takes for a value. {@code patterns} are those that the keyword runs. */
+    static ToLongFunction<JsonNode> cost(String keyword, JsonNode argument, List<BoundedPattern> patterns) {
+        return switch (keyword) {
+            case "enum", "const", "uniqueItems", "multipleOf", "$ref", "not", "if" -> _ -> 0;
+            case "type" -> value -> argument.size() + (1L + argument.size()) * ValueKeywords.numberSteps(value);
+            case "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum" ->
+                value -> 1 + ValueKeywords.numberSteps(value) + ValueKeywords.numberSteps(argument);
+            case "minLength", "maxLength" ->
+                value -> value.isTextual() ? value.textValue().length() / Budget.STEP_BYTES : 0;
+            case "pattern" -> value -> value.isTextual() ? patterns.getFirst().steps(value.textValue()) : 0;
+            case "patternProperties", "additionalProperties" -> value -> nameSteps(value, patterns);
+            case "propertyNames" -> value -> 8 * nameSteps(value, patterns);
+            case "items", "contains", "unevaluatedItems", "unevaluatedProperties" -> JsonNode::size;
+            case "properties", "required" -> {
+                long steps = listSteps(argument) / 2;
+                yield value -> value.isObject() ? steps : 0;
+            }
+            case "dependencies", "dependentRequired", "dependentSchemas" -> {
+                long steps = listSteps(argument)
+                        + argument.valueStream()
+                                .mapToLong(CountedKeyword::listSteps)
+                                .sum();
+                yield value -> steps + value.size();
+            }
+            default -> _ -> argument.size();
+        };
+    }
+
+    private static long listSteps(JsonNode names) {
+        return names.isObject()
+                ? nameSteps(names, List.of())
+                : names.valueStream()
+                        .mapToLong(name -> 1L + name.asText().length() / Budget.STEP_BYTES)
+                        .sum();
+    }
+
+    private static long nameSteps(JsonNode object, List<BoundedPattern> patterns) {
+        long steps = 0;
+        for (var member : object.properties()) {
+            steps += 1L + member.getKey().length() / Budget.STEP_BYTES;
+            for (BoundedPattern pattern : patterns) {
+                steps += pattern.steps(member.getKey());
+            }
+            if (steps > Budget.MAX_MESSAGE_STEPS) {
+                return Integer.MAX_VALUE;
+            }
+        }
+        return steps;
+    }
+
+    @Override
+    public void validate(ExecutionContext context, JsonNode value, JsonNode root, NodePath location) {
+        Evaluation evaluation = (Evaluation) context;
+        evaluation.budget.spend(1);
+        if (collectsAnnotations.getAsBoolean()) {
+            evaluation.chargeAnnotations(location, keyword.startsWith("unevaluated") ? 4L + value.size() : 0);
+        }
+        // Once an alternative has failed, its other keywords cannot change the result.
+        if (evaluation.getErrors().isEmpty()) {
+            evaluation.budget.spend(cost.applyAsLong(value));
+            evaluation.enter();
+            delegate.validate(evaluation, value, root, location);
+            evaluation.leave();
+        }
+    }
+
+    @Override
+    public String getKeyword() {
+        return keyword;
+    }
+
+    @Override
+    public SchemaLocation getSchemaLocation() {
+        return delegate.getSchemaLocation();
+    }
+}

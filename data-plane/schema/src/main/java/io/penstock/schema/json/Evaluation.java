@@ -1,0 +1,98 @@
+package io.penstock.schema.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.networknt.schema.Error;
+import com.networknt.schema.ExecutionConfig;
+import com.networknt.schema.ExecutionContext;
+import com.networknt.schema.Schema;
+import com.networknt.schema.path.NodePath;
+import io.penstock.schema.format.Budget;
+import io.penstock.schema.format.Mismatch;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+
+/** One validation of a value, with its budget. */
+final class Evaluation extends ExecutionContext {
+    /** Bounds keywords inside keywords, including those reached through {@code $ref}. */
+    static final int MAX_DEPTH = 400;
+
+    private static final int ERROR_STEPS = 4;
+    private static final int MAX_RULES_SHOWN = 3;
+    private static final int MAX_ERRORS_READ = 100;
+    private static final ExecutionConfig CONFIG = ExecutionConfig.builder()
+            .locale(Locale.ROOT)
+            .formatAssertionsEnabled(false)
+            .build();
+
+    final Budget budget;
+    private int depth;
+
+    private Evaluation(Budget budget) {
+        super(CONFIG);
+        this.budget = budget;
+    }
+
+    static List<Error> errors(Schema schema, JsonNode value, Budget budget) {
+        Evaluation evaluation = new Evaluation(budget);
+        schema.validate(evaluation, value);
+        return evaluation.getErrors();
+    }
+
+    /** Returns the error that lies deepest in the value. Among alternatives, it belongs to the closest match. */
+    static Error deepest(List<Error> errors) {
+        return errors.stream()
+                .limit(MAX_ERRORS_READ)
+                .max(Comparator.comparingInt(
+                        error -> error.getInstanceLocation().getNameCount()))
+                .orElseThrow();
+    }
+
+    static Mismatch describe(List<Error> errors) {
+        NodePath path = deepest(errors).getInstanceLocation();
+        Mismatch mismatch = new Mismatch(errors.stream()
+                .limit(MAX_ERRORS_READ)
+                .filter(error -> error.getInstanceLocation().equals(path))
+                .limit(MAX_RULES_SHOWN)
+                .map(Error::getMessage)
+                .distinct()
+                .collect(Collectors.joining("; ")));
+        for (int i = path.getNameCount() - 1; i >= 0; i--) {
+            mismatch = path.getElement(i) instanceof Integer index
+                    ? mismatch.inItem(index)
+                    : mismatch.inField(path.getName(i));
+        }
+        return mismatch;
+    }
+
+    void enter() {
+        if (++depth > MAX_DEPTH) {
+            throw new Budget.Exhausted("more than " + MAX_DEPTH + " nested keywords");
+        }
+    }
+
+    void leave() {
+        depth--;
+    }
+
+    /** The library searches a location's annotations by path for {@code unevaluatedProperties} and its like. */
+    void chargeAnnotations(NodePath location, long stepsEach) {
+        int count = getAnnotations().asMap().getOrDefault(location, List.of()).size();
+        budget.spend(2 + depth / 2 + count * (depth + stepsEach));
+    }
+
+    /** Keeps the first error of each alternative. Some keywords print their whole schema into an error. */
+    @Override
+    public void addError(Error error) {
+        budget.spend(ERROR_STEPS);
+        if (error.getArguments() != null) {
+            for (Object argument : error.getArguments()) {
+                budget.spend(argument instanceof String text ? text.length() / 4 : 1);
+            }
+        }
+        if (getErrors().isEmpty()) {
+            super.addError(error);
+        }
+    }
+}

@@ -1,0 +1,250 @@
+package io.penstock.schema.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.IntNode;
+import com.networknt.schema.AbsoluteIri;
+import com.networknt.schema.InputFormat;
+import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaContext;
+import com.networknt.schema.SchemaLocation;
+import com.networknt.schema.SchemaRegistry;
+import com.networknt.schema.SchemaRegistryConfig;
+import com.networknt.schema.dialect.Dialect;
+import com.networknt.schema.dialect.Dialects;
+import com.networknt.schema.keyword.AnnotationKeyword;
+import com.networknt.schema.keyword.Keyword;
+import com.networknt.schema.keyword.KeywordValidator;
+import com.networknt.schema.keyword.NonValidationKeyword;
+import com.networknt.schema.keyword.RefValidator;
+import com.networknt.schema.resource.InputStreamSource;
+import com.networknt.schema.resource.SchemaLoader;
+import com.networknt.schema.serialization.NodeReader;
+import io.penstock.schema.Definition;
+import io.penstock.schema.SchemaException;
+import io.penstock.schema.format.Budget;
+import io.penstock.schema.format.JsonSource;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Compiles one JSON Schema with counted keywords. It resolves every {@code $ref} at once and only among the schema's
+ * references, so checking a message loads and compiles nothing.
+ */
+public final class JsonCompiler {
+    private static final String BASE = "https://schema.invalid/";
+    private static final int DIALECT_STEPS = 400;
+    private static final int KEYWORD_STEPS = 12;
+    private static final Set<String> UNCHECKED = Set.of(
+            "format",
+            "contentEncoding",
+            "contentMediaType",
+            "readOnly",
+            "writeOnly",
+            "discriminator",
+            "notAllowed",
+            "propertyDependencies");
+    private static final Set<String> COUNTS =
+            Set.of("minLength", "maxLength", "minItems", "maxItems", "minProperties", "maxProperties");
+
+    private final JsonSource source;
+    private final Map<String, Definition> imports;
+    private final Budget budget;
+    private final Map<String, Dialect> dialects = new HashMap<>();
+    private final Map<String, BoundedPattern> patterns = new HashMap<>();
+    private final IdentityHashMap<JsonNode, Schema> schemas = new IdentityHashMap<>();
+    private final IdentityHashMap<JsonNode, JsonNode> targets = new IdentityHashMap<>();
+    private final Deque<RefValidator> unresolved = new ArrayDeque<>();
+    private boolean collectsAnnotations;
+
+    private JsonCompiler(JsonSource source, Map<String, Definition> imports, Budget budget) {
+        this.source = source;
+        this.imports = imports;
+        this.budget = budget;
+    }
+
+    public static JsonType compile(JsonSource source, Map<String, Definition> imports, Budget budget) {
+        return new JsonCompiler(source, imports, budget).run();
+    }
+
+    private JsonType run() {
+        if (!source.root().isObject() && !source.root().isBoolean()) {
+            throw source.mistake(source.root(), "a JSON Schema is an object, true or false");
+        }
+        Imports loader = new Imports();
+        SchemaRegistry registry = SchemaRegistry.builder()
+                .defaultDialectId(Dialects.getDraft7().getId())
+                .dialectRegistry((id, _) -> dialects.computeIfAbsent(id, this::counted))
+                .schemaLoader(loader)
+                .nodeReader(loader)
+                .schemaRegistryConfig(SchemaRegistryConfig.builder()
+                        .preloadSchema(false)
+                        .losslessNarrowing(true)
+                        .regularExpressionFactory(this::pattern)
+                        .build())
+                .build();
+        try {
+            Schema root = registry.getSchema(SchemaLocation.of(BASE), source.root());
+            while (!unresolved.isEmpty()) {
+                RefValidator ref = unresolved.element();
+                Schema target = ref.getSchemaRef().getSchema();
+                if (target == null
+                        || !(target.getSchemaNode().isObject()
+                                || target.getSchemaNode().isBoolean())) {
+                    throw new IllegalArgumentException("the target is not a schema");
+                }
+                if (!ref.getSchemaNode().asText().startsWith("#")) {
+                    // The library copies these tables for each reference to another document.
+                    SchemaContext context = target.getSchemaContext();
+                    budget.spend((long) context.getSchemaResources().size()
+                            + context.getSchemaReferences().size()
+                            + context.getDynamicAnchors().size());
+                }
+                targets.put(ref.getParentSchema().getSchemaNode(), target.getSchemaNode());
+                unresolved.remove();
+            }
+            return new JsonType(root, schemas, targets, patterns);
+        } catch (RuntimeException e) {
+            JsonNode ref = unresolved.isEmpty() ? null : unresolved.element().getSchemaNode();
+            throw ref == null ? explain(e, source.root(), "schema") : explain(e, ref, "$ref " + ref);
+        }
+    }
+
+    private RuntimeException explain(Exception failure, JsonNode at, String subject) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SchemaException || cause instanceof Budget.Exhausted) {
+                return (RuntimeException) cause;
+            }
+        }
+        String reason = failure instanceof com.networknt.schema.SchemaException known && known.getError() != null
+                ? known.getError().getMessage()
+                : failure.getMessage();
+        return source.mistake(at, subject + ": " + reason);
+    }
+
+    private Dialect counted(String id) {
+        budget.spend(DIALECT_STEPS);
+        Dialect standard = MetaSchemas.dialect(id, source);
+        Dialect.Builder dialect = Dialect.builder(standard.getId())
+                .specificationVersion(standard.getSpecificationVersion())
+                .idKeyword(standard.getIdKeyword())
+                .unknownKeywordFactory((name, _) -> new Counting(new AnnotationKeyword(name)));
+        standard.getKeywords().forEach((name, keyword) -> {
+            if (!UNCHECKED.contains(name)) {
+                dialect.keyword(new Counting(keyword));
+            }
+        });
+        return dialect.build();
+    }
+
+    private BoundedPattern pattern(String text) {
+        return patterns.computeIfAbsent(text, _ -> new BoundedPattern(text, budget));
+    }
+
+    private List<BoundedPattern> patternsOf(String keyword, JsonNode schema) {
+        return switch (keyword) {
+            case "pattern" -> List.of(pattern(schema.get(keyword).asText()));
+            case "patternProperties", "additionalProperties" ->
+                schema.path("patternProperties")
+                        .propertyStream()
+                        .map(member -> pattern(member.getKey()))
+                        .toList();
+            default -> List.of();
+        };
+    }
+
+    /** Wraps one of the library's keywords. */
+    private final class Counting implements Keyword {
+        private final Keyword standard;
+
+        Counting(Keyword standard) {
+            this.standard = standard;
+        }
+
+        @Override
+        public String getValue() {
+            return standard.getValue();
+        }
+
+        @Override
+        public KeywordValidator newValidator(
+                SchemaLocation at, JsonNode argument, Schema parent, SchemaContext context) {
+            try {
+                return create(at, argument, parent, context);
+            } catch (Exception e) {
+                // The library logs every exception that is not of its own type.
+                throw new com.networknt.schema.SchemaException(explain(e, argument, getValue()));
+            }
+        }
+
+        private KeywordValidator create(SchemaLocation at, JsonNode argument, Schema parent, SchemaContext context)
+                throws Exception {
+            String name = getValue();
+            schemas.put(parent.getSchemaNode(), parent);
+            budget.spend(1);
+            if (standard instanceof AnnotationKeyword
+                    || (parent.getSchemaNode().isObject() && (name.equals("true") || name.equals("false")))) {
+                return null;
+            }
+            budget.spend(KEYWORD_STEPS + (name.equals("enum") ? 0 : 8L * argument.size()));
+            budget.spendBytes(4L
+                    * (String.valueOf(at.getAbsoluteIri()).length()
+                            + argument.asText().length()));
+            if (name.equals("$dynamicRef") || name.equals("$recursiveRef")) {
+                throw new IllegalArgumentException("not supported; use $ref");
+            }
+            collectsAnnotations |= name.startsWith("unevaluated");
+            var cost = CountedKeyword.cost(name, argument, patternsOf(name, parent.getSchemaNode()));
+            boolean overflows = COUNTS.contains(name) && argument.isNumber() && !argument.canConvertToInt();
+            KeywordValidator validator = ValueKeywords.NAMES.contains(name)
+                    ? new ValueKeywords(name, argument, at, budget)
+                    : standard.newValidator(at, overflows ? new IntNode(Integer.MAX_VALUE) : argument, parent, context);
+            if (validator instanceof RefValidator ref) {
+                unresolved.add(ref);
+            }
+            return standard instanceof NonValidationKeyword
+                    ? null
+                    : new CountedKeyword(name, validator, cost, () -> collectsAnnotations);
+        }
+    }
+
+    /** Replaces the library's loader, which reads from the class path. */
+    private final class Imports extends SchemaLoader implements NodeReader {
+        Imports() {
+            super(List.of(), List.of());
+        }
+
+        /** A reference's name may be the {@code $ref} as written or the address that it resolves to. */
+        @Override
+        public InputStreamSource getSchemaResource(AbsoluteIri address) {
+            String written = unresolved.element().getSchemaNode().asText().split("#", -1)[0];
+            Definition found = Stream.of(address.toString(), address.toString().replace(BASE, ""), written)
+                    .map(imports::get)
+                    .filter(Objects::nonNull)
+                    .findFirst()
+                    .orElseThrow(
+                            () -> new IllegalArgumentException("needs a reference of that name; nothing is fetched"));
+            return () -> new ByteArrayInputStream(found.content().getBytes(StandardCharsets.UTF_8));
+        }
+
+        @Override
+        public JsonNode readTree(String content, InputFormat format) {
+            return JsonSource.read(content, budget).root();
+        }
+
+        @Override
+        public JsonNode readTree(InputStream content, InputFormat format) throws IOException {
+            return readTree(new String(content.readAllBytes(), StandardCharsets.UTF_8), format);
+        }
+    }
+}
