@@ -112,17 +112,21 @@ public class ClaimsBuilder {
             return keys;
         }
         for (GroupEntity group : groups.allOf(account.accountId)) {
-            boolean listed = group.internal || account.state == AccountState.ACTIVE;
+            boolean ofConnectors = group.internal && group.groupId.equals(ConnectorGroup.ID);
+            boolean listed = (group.internal && !ofConnectors) || account.state == AccountState.ACTIVE;
             if (!listed || group.state != GroupState.ACTIVE) {
                 continue;
             }
             for (KeyVersionEntity version : groups.versions(group)) {
                 if (version.state != KeyState.REMOVED && isKept(group, version)) {
-                    keys.add(ClaimsFactory.signingKey(
-                            version.publicKey,
-                            ManagementGroup.signedRole(group.role, group.internal),
-                            group.description,
-                            specs.of(group)));
+                    keys.add(
+                            ofConnectors
+                                    ? new SigningKey(version.publicKey, null)
+                                    : ClaimsFactory.signingKey(
+                                            version.publicKey,
+                                            ManagementGroup.signedRole(group.role, group.internal),
+                                            group.description,
+                                            specs.of(group)));
                 }
             }
         }

@@ -211,6 +211,15 @@ public class GroupService {
                 true);
     }
 
+    /** Call it with the account locked. */
+    public void ensureConnectorGroup(AccountEntity account) {
+        if (groups.ofAccount(account.accountId, ConnectorGroup.ID).isEmpty()) {
+            GroupEntity _ = create(
+                    account, ConnectorGroup.ID, ConnectorGroup.ID, "", specs.write(ConnectorGroup.TEMPLATE), true);
+            account.revision++;
+        }
+    }
+
     private GroupEntity create(
             AccountEntity account, String groupId, String role, String description, String template, boolean internal) {
         GroupEntity group = new GroupEntity();
@@ -246,7 +255,8 @@ public class GroupService {
     }
 
     private static void check(String groupId, GroupSpec spec) {
-        if (!KeyRef.isId(groupId) || groupId.equals("identity") || groupId.equals(ManagementGroup.ID)) {
+        if (!KeyRef.isId(groupId)
+                || List.of("identity", ManagementGroup.ID, ConnectorGroup.ID).contains(groupId)) {
             throw ProblemException.invalid("a group id has 1 to 64 letters, digits, _ and -, and is not reserved");
         }
         if (spec == null

@@ -78,6 +78,20 @@ public class RevocationService {
         return revoked.revokedAt;
     }
 
+    /**
+     * Voids a connector's tokens up to a unix second. Call it with the account locked. The journal gets these
+     * revocations only at the next start, which is enough for tokens that last a day.
+     */
+    public void revokeConnectorUser(AccountEntity account, String userPublicKey, long second) {
+        RevocationEvent _ = append(
+                new Statement(ConnectorGroup.ID, "connector.lease", "-"),
+                account,
+                userPublicKey,
+                RevocationEvent.Kind.REVOKED,
+                Math.max(second, revocations.lastRevokedSecond(account.accountId, userPublicKey)),
+                "the connector left its worker");
+    }
+
     /** Takes a revocation back; a problem when none is in force. */
     public void lift(Statement statement, String accountId, String userPublicKey) {
         checkKey(userPublicKey);
@@ -103,7 +117,9 @@ public class RevocationService {
             long now = clock.instant().getEpochSecond();
             List<RevocationEvent> entries = new ArrayList<>();
             for (RevocationEvent event : revocations.inForce(accountId).values()) {
-                OptionalLong last = issuances.lastExpiry(accountId, event.userPublicKey);
+                OptionalLong last = ConnectorGroup.ID.equals(event.actor)
+                        ? OptionalLong.of(event.revokedAt + ConnectorGroup.TOKEN_LIFETIME.toSeconds())
+                        : issuances.lastExpiry(accountId, event.userPublicKey);
                 boolean allKeys = event.userPublicKey.equals("*");
                 if (!allKeys && last.isPresent() && last.getAsLong() + PRUNE_MARGIN_SECONDS < now) {
                     entries.add(append(

@@ -1,6 +1,7 @@
 package io.penstock.accountservice.api;
 
 import io.penstock.accountservice.account.AccountService;
+import io.penstock.accountservice.account.ConnectorGroup;
 import io.penstock.accountservice.account.GroupService;
 import io.penstock.accountservice.account.Specs;
 import io.penstock.accountservice.store.AccountEntity;
@@ -41,6 +42,7 @@ class Views {
                 .map(group -> view(group, account))
                 .toList();
         List<AccountView.RevocationView> revoked = revocations.inForce(accountId).values().stream()
+                .filter(event -> !ConnectorGroup.ID.equals(event.actor))
                 .map(event -> new AccountView.RevocationView(
                         event.userPublicKey, event.revokedAt, event.reason, event.createdAt))
                 .toList();

@@ -42,12 +42,17 @@ public interface ServiceConfig {
         /** Base64 of the 32-byte secret of `penstock-admin`; without it the operator's routes are closed. */
         Optional<String> operatorSecret();
 
+        /** Base64 of the 32-byte secret shared with the connector workers. The control plane must not know it. */
+        Optional<String> connectorsSecret();
+
         /** A second accepted value, for the time of a rotation. */
         Optional<String> secretAlternate();
 
         Optional<String> billingSecretAlternate();
 
         Optional<String> operatorSecretAlternate();
+
+        Optional<String> connectorsSecretAlternate();
 
         /** The longest a statement may be valid. */
         @WithDefault("60s")

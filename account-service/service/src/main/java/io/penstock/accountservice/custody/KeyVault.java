@@ -3,6 +3,7 @@ package io.penstock.accountservice.custody;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeySigner;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Keeps private keys. Seeds never leave an implementation: callers get public keys and signatures. It is thread-safe, and
@@ -38,4 +39,10 @@ public interface KeyVault {
 
     /** Destroys every key of an owner and what could decrypt copies of them. */
     void destroyOwner(String owner);
+
+    /** Encrypts a value under the owner's data key, bound to a context, and wipes the value. The caller stores the result. */
+    String seal(String owner, String context, byte[] value);
+
+    /** Empty if the text is damaged, or was sealed for another owner or context. */
+    Optional<byte[]> unseal(String owner, String context, String sealed);
 }

@@ -5,7 +5,9 @@ import io.penstock.claims.NKeyPair;
 import io.penstock.claims.NKeySigner;
 import java.security.SecureRandom;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -20,6 +22,9 @@ import java.util.regex.Pattern;
  * exchanging entries makes them fail to open. Destroying an owner's DEK makes every copy of its keys useless.
  */
 final class LocalEncryptedKeyVault implements KeyVault {
+    /** Begins the context of a sealed value, so that {@link #unseal} can never open a signing key. */
+    private static final String VALUE = "value|";
+
     private final SealedStore store;
     private final DataKeys dataKeys;
     private final SecureRandom random;
@@ -97,6 +102,29 @@ final class LocalEncryptedKeyVault implements KeyVault {
         // The DEK first: from here on every copy of the other entries is useless.
         store.delete(owner, DataKeys.ENTRY);
         store.deleteOwner(owner);
+    }
+
+    @Override
+    public String seal(String owner, String context, byte[] value) {
+        byte[] dek = dataKeys.open(owner);
+        try {
+            return Base64.getEncoder().encodeToString(Envelope.seal(dek, VALUE + context, value, random));
+        } finally {
+            wipe(dek, value);
+        }
+    }
+
+    @Override
+    public Optional<byte[]> unseal(String owner, String context, String sealed) {
+        byte[] dek = dataKeys.open(owner);
+        try {
+            return Optional.of(
+                    Envelope.open(dek, VALUE + context, Base64.getDecoder().decode(sealed)));
+        } catch (VaultException | IllegalArgumentException _) {
+            return Optional.empty();
+        } finally {
+            wipe(dek);
+        }
     }
 
     private NKeyPair load(KeyRef ref) {

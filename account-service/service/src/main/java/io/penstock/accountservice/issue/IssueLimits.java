@@ -57,7 +57,7 @@ public class IssueLimits {
     }
 
     /** A problem when issuing is off. */
-    void requireEnabled() {
+    public void requireEnabled() {
         if (!config.enabled()) {
             throw ProblemException.of(503, "issuing_disabled", "issuing is switched off (penstock.issue.enabled)");
         }

@@ -1,6 +1,7 @@
 package io.penstock.accountservice.statement;
 
 import io.penstock.accountservice.config.ServiceConfig;
+import io.penstock.connectorapi.ConnectorNames;
 import io.penstock.statement.SharedUsedStatements;
 import io.penstock.statement.StatementSecret;
 import io.penstock.statement.StatementVerifier;
@@ -25,11 +26,13 @@ import org.jboss.resteasy.reactive.server.SimpleResourceInfo;
 class StatementFilter {
     private static final String BILLING_SECRET = "penstock.statement.billing-secret";
     private static final String OPERATOR_SECRET = "penstock.statement.operator-secret";
+    private static final String CONNECTORS_SECRET = "penstock.statement.connectors-secret";
 
     private final StatementVerifier controlPlane;
 
     private final Optional<StatementVerifier> billing;
     private final Optional<StatementVerifier> operator;
+    private final Optional<StatementVerifier> connectors;
     private final CurrentStatement current;
     private final Clock clock;
 
@@ -49,6 +52,10 @@ class StatementFilter {
                 .map(secret -> verifier.apply(
                         "operator",
                         StatementSecret.accepted(OPERATOR_SECRET, secret, settings.operatorSecretAlternate())));
+        this.connectors = settings.connectorsSecret()
+                .map(secret -> verifier.apply(
+                        ConnectorNames.ISSUER,
+                        StatementSecret.accepted(CONNECTORS_SECRET, secret, settings.connectorsSecretAlternate())));
         this.current = current;
         this.clock = clock;
     }
@@ -62,6 +69,10 @@ class StatementFilter {
         if (resource.isAnnotationPresent(CalledByOperator.class)) {
             return operator.orElseThrow(
                     () -> ProblemException.of(401, "operator_not_configured", OPERATOR_SECRET + " is not set"));
+        }
+        if (resource.isAnnotationPresent(CalledByConnectors.class)) {
+            return connectors.orElseThrow(
+                    () -> ProblemException.of(503, "connectors_not_configured", CONNECTORS_SECRET + " is not set"));
         }
         return controlPlane;
     }

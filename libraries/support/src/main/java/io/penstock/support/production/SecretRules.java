@@ -21,6 +21,7 @@ final class SecretRules {
                     "penstock.statement.secret",
                     "penstock.statement.billing-secret",
                     "penstock.statement.operator-secret",
+                    "penstock.statement.connectors-secret",
                     "penstock.billing.secret",
                     "penstock.account-service.secret")
             .flatMap(key -> Stream.of(key, key + "-alternate"))

@@ -1,0 +1,23 @@
+package io.penstock.accountservice.account;
+
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * The internal signing-key group of an account's connectors. It is created with the first lease. Its key has no scope,
+ * because each connector's token lists its own subjects.
+ */
+public final class ConnectorGroup {
+    /** Also the actor of its users' revocations. */
+    public static final String ID = "penstock-connectors";
+
+    public static final Duration TOKEN_LIFETIME = Duration.ofHours(24);
+
+    private static final PermissionsSpec.Rules NOTHING = new PermissionsSpec.Rules(List.of(), List.of(">"));
+
+    /** Only the previous release reads the template, so it allows nothing. */
+    static final TemplateSpec TEMPLATE =
+            new TemplateSpec(NOTHING, NOTHING, null, null, null, null, List.of(), List.of(), List.of(), null, false);
+
+    private ConnectorGroup() {}
+}
