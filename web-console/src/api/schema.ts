@@ -272,6 +272,149 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/accounts/{account}/connectors": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List connectors */
+        get: operations["listConnectors"];
+        put?: never;
+        /**
+         * Create a connector
+         * @description This and every later change also need `messages:read` for an outbound connector, and `messages:write` for an inbound one or a dead-letter subject. A repeated call omits `signing_secret`.
+         */
+        post: operations["createConnector"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/connectors/{connector}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a connector */
+        get: operations["getConnector"];
+        put?: never;
+        post?: never;
+        /**
+         * Delete a connector
+         * @description Its secrets, position and consumer are deleted too.
+         */
+        delete: operations["deleteConnector"];
+        options?: never;
+        head?: never;
+        /**
+         * Change a connector
+         * @description The connector restarts from its position.
+         */
+        patch: operations["updateConnector"];
+        trace?: never;
+    };
+    "/v1/accounts/{account}/connectors/{connector}/actions/pause": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Pause a connector
+         * @description Its worker stops it at the next heartbeat, within about 5 s.
+         */
+        post: operations["pauseConnector"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/connectors/{connector}/actions/reset": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Reset a connector
+         * @description It forgets its position and begins at `start`: `all` copies messages again, and `new` skips those not yet copied.
+         */
+        post: operations["resetConnector"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/connectors/{connector}/actions/resume": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Resume a connector */
+        post: operations["resumeConnector"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/connectors/{connector}/actions/test": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Test a connector's connection
+         * @description Takes up to 28 s. An account can run six tests a minute.
+         */
+        post: operations["testConnector"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/connectors/{connector}/status": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Get a connector's status
+         * @description Workers report every 5 s.
+         */
+        get: operations["getConnectorStatus"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/accounts/{account}/consumers": {
         parameters: {
             query?: never;
@@ -5334,6 +5477,216 @@ export interface components {
             /** Format: uint64 */
             delivered: string;
         };
+        Connector: {
+            /** @example conn_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string;
+            name: string;
+            /** @enum {string} */
+            type: "kafka_in" | "kafka_out" | "rabbitmq_in" | "rabbitmq_out" | "webhook_out";
+            stream: string;
+            /**
+             * @description Where a new or reset connector begins: `all` (the default) or `new`. `rabbitmq_in` takes only `all`.
+             * @enum {string}
+             */
+            start: "all" | "new";
+            /**
+             * @description What happens to a message that can never pass: `stall` (the default) or `dead_letter`.
+             * @enum {string}
+             */
+            on_error: "stall" | "dead_letter";
+            /** @description Required with `on_error: dead_letter`. Another stream must store it. */
+            dead_letter_subject: string | null;
+            /** @description Required for inbound connectors. The stream must store the subjects below it. */
+            subject_prefix: string | null;
+            /** @description For outbound connectors. Empty means the whole stream. */
+            filter_subjects: string[];
+            tls: components["schemas"]["ConnectorTls"];
+            kafka: components["schemas"]["ConnectorKafka"] | null;
+            rabbitmq: components["schemas"]["ConnectorRabbitMq"] | null;
+            webhook: components["schemas"]["ConnectorWebhook"] | null;
+            /** @description The secrets that are stored. */
+            secrets_set: ("password" | "tls_key" | "authorization" | "url" | "signing_secret")[];
+            /** @description A webhook's generated signing secret. Only the answer to the creation has it. */
+            signing_secret: string | null;
+            paused: boolean;
+            /** @description The ETag does not cover it. */
+            status: components["schemas"]["ConnectorStatus"];
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            updated_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        ConnectorCreate: {
+            /**
+             * @description Unique in the account.
+             * @example orders-from-kafka
+             */
+            name: string;
+            /** @enum {string} */
+            type: "kafka_in" | "kafka_out" | "rabbitmq_in" | "rabbitmq_out" | "webhook_out";
+            /** @example ORDERS */
+            stream: string;
+            /**
+             * @description Where a new or reset connector begins: `all` (the default) or `new`. `rabbitmq_in` takes only `all`.
+             * @enum {string|null}
+             */
+            start?: "all" | "new" | null;
+            /**
+             * @description What happens to a message that can never pass: `stall` (the default) or `dead_letter`.
+             * @enum {string|null}
+             */
+            on_error?: "stall" | "dead_letter" | null;
+            /** @description Required with `on_error: dead_letter`. Another stream must store it. */
+            dead_letter_subject?: string | null;
+            /** @description Required for inbound connectors. The stream must store the subjects below it. */
+            subject_prefix?: string | null;
+            /** @description For outbound connectors. Empty means the whole stream. */
+            filter_subjects?: string[] | null;
+            tls?: components["schemas"]["ConnectorTls"] | null;
+            kafka?: components["schemas"]["ConnectorKafka"] | null;
+            rabbitmq?: components["schemas"]["ConnectorRabbitMq"] | null;
+            webhook?: components["schemas"]["ConnectorWebhookInput"] | null;
+            secrets?: components["schemas"]["ConnectorSecretsInput"] | null;
+            /** @description A paused connector can be tested before it copies anything. */
+            paused?: boolean | null;
+        };
+        ConnectorKafka: {
+            /** @description Required. Stored as `host:port`. An entry may have a scheme, or list several hosts. */
+            bootstrap_servers?: string[];
+            /** @description Required. It cannot be changed. */
+            topic?: string;
+            /**
+             * @description By default `PLAIN` with a `username`, and no login without one.
+             * @enum {string|null}
+             */
+            sasl_mechanism?: "PLAIN" | "SCRAM-SHA-256" | "SCRAM-SHA-512" | null;
+            username?: string | null;
+            /** @description For `kafka_out`: `subject` (the default), `token:N`, `header:Name`, `original` or `none`. */
+            key?: string | null;
+            /**
+             * @description For `kafka_out`. By default `exactly_once`.
+             * @enum {string|null}
+             */
+            guarantee?: "exactly_once" | "at_least_once" | null;
+        };
+        ConnectorPage: {
+            data: components["schemas"]["Connector"][];
+            page: components["schemas"]["Page"];
+        };
+        ConnectorPatch: {
+            name?: string;
+            /**
+             * @description Takes effect at the next reset.
+             * @enum {string|null}
+             */
+            start?: "all" | "new" | null;
+            /**
+             * @description What happens to a message that can never pass: `stall` (the default) or `dead_letter`.
+             * @enum {string|null}
+             */
+            on_error?: "stall" | "dead_letter" | null;
+            /** @description Required with `on_error: dead_letter`. Another stream must store it. */
+            dead_letter_subject?: string | null;
+            /** @description Required for inbound connectors. The stream must store the subjects below it. */
+            subject_prefix?: string | null;
+            /** @description For outbound connectors. Empty means the whole stream. */
+            filter_subjects?: string[] | null;
+            tls?: components["schemas"]["ConnectorTls"] | null;
+            kafka?: components["schemas"]["ConnectorKafka"] | null;
+            rabbitmq?: components["schemas"]["ConnectorRabbitMq"] | null;
+            webhook?: components["schemas"]["ConnectorWebhookInput"] | null;
+            secrets?: components["schemas"]["ConnectorSecretsInput"] | null;
+            paused?: boolean | null;
+        };
+        ConnectorRabbitMq: {
+            /** @description Required. Stored as `host:port`. An `amqps://` or `amqp://` URL also sets the user name, password and virtual host that it contains. */
+            hosts?: string[];
+            /** @description By default `/`. */
+            vhost?: string | null;
+            /** @description Required, unless the client's certificate logs in. */
+            username?: string | null;
+            /** @description Required for `rabbitmq_in`. */
+            queue?: string | null;
+            /** @description For `rabbitmq_out`. Empty or left out means the default exchange. */
+            exchange?: string | null;
+            /** @description For `rabbitmq_out`. By default the message's subject. */
+            routing_key?: string | null;
+            /** @description For `rabbitmq_in`: drops repeats of a `message_id` within the stream's duplicate window. */
+            deduplicate?: boolean | null;
+        };
+        /** @description Null removes a secret. After a change of the hosts, `tls.enabled` or `tls.ca`, enter the stored ones again, except `signing_secret`. */
+        ConnectorSecretsInput: {
+            password?: string | null;
+            /** @description The unencrypted PEM key of `tls.certificate`. */
+            tls_key?: string | null;
+            /** @description The value of a webhook's `Authorization` header. */
+            authorization?: string | null;
+            /** @description `whsec_` and 24 to 64 bytes in base64. A new webhook without it gets a generated one. */
+            signing_secret?: string | null;
+        };
+        ConnectorStatus: {
+            /** @enum {string} */
+            state: "waiting" | "running" | "retrying" | "stalled" | "paused";
+            /** @enum {string|null} */
+            cause: "name_lookup" | "address_denied" | "unreachable" | "tls" | "login" | "not_found" | "permission" | "destination" | "message" | "position_lost" | "stream" | "internal" | null;
+            /** @description Why it is not running. */
+            reason: string | null;
+            /**
+             * Format: int64
+             * @description The messages still to copy, when known.
+             */
+            lag: number | null;
+            /** Format: date-time */
+            last_success_at: string | null;
+            /** @description The newest failure. It stays after the connector recovers. */
+            last_error: string | null;
+            /** Format: date-time */
+            last_error_at: string | null;
+            /**
+             * Format: int64
+             * @description Since the creation or the last reset. The counts can miss the seconds before a restart.
+             */
+            copied: number;
+            /**
+             * Format: int64
+             * @description Messages that came from the connector's own stream.
+             */
+            skipped: number;
+            /** Format: int64 */
+            dead_lettered: number;
+        };
+        ConnectorTest: {
+            ok: boolean;
+            /** @enum {string|null} */
+            cause: "name_lookup" | "address_denied" | "unreachable" | "tls" | "login" | "not_found" | "permission" | "destination" | "message" | "position_lost" | "stream" | "internal" | null;
+            message: string;
+        };
+        ConnectorTls: {
+            /** @description By default true, unless an address has a scheme without TLS. Public destinations require TLS. */
+            enabled?: boolean | null;
+            /** @description PEM certificates to trust instead of the public authorities. */
+            ca?: string | null;
+            /** @description The client's PEM certificate chain. Its key is `secrets.tls_key`. */
+            certificate?: string | null;
+        };
+        ConnectorWebhook: {
+            /** @description The URL without its path and query, which are kept secret. */
+            origin: string;
+            /** Format: int64 */
+            concurrency: number;
+        };
+        ConnectorWebhookInput: {
+            /** @description Required at the creation. */
+            url?: string;
+            /**
+             * Format: int64
+             * @description Requests at a time. The default of 1 keeps the order.
+             */
+            concurrency?: number | null;
+        };
         Consumer: {
             name: components["schemas"]["ConsumerName"];
             description?: string;
@@ -6337,7 +6690,7 @@ export interface components {
             max_bytes: number | null;
         };
         /** @enum {string} */
-        FindingKind: "ack_wait_too_short" | "redelivery_storm" | "no_max_deliver" | "no_dead_letters" | "abandoned_consumer" | "dropping_unread" | "refused_publishes" | "no_byte_limit" | "memory_in_production" | "one_replica_in_production" | "no_replica_to_spare" | "edge_site_flapping" | "credential_unused" | "credential_expiring" | "dead_letters_waiting" | "dead_letters_refused" | "origin_stalled" | "edge_site_disconnected" | "snapshot_failed" | "archive_full";
+        FindingKind: "ack_wait_too_short" | "redelivery_storm" | "no_max_deliver" | "no_dead_letters" | "abandoned_consumer" | "dropping_unread" | "refused_publishes" | "no_byte_limit" | "memory_in_production" | "one_replica_in_production" | "no_replica_to_spare" | "edge_site_flapping" | "credential_unused" | "credential_expiring" | "dead_letters_waiting" | "dead_letters_refused" | "origin_stalled" | "edge_site_disconnected" | "connector_stalled" | "snapshot_failed" | "archive_full";
         /** @description What a finding or an alert is about. */
         FindingTarget: {
             /** @enum {string} */
@@ -6345,7 +6698,7 @@ export interface components {
             name: string;
             /** @description Of a stream, a bucket or a consumer. */
             stream: string | null;
-            /** @description Of an edge site or a credential's issuance. */
+            /** @description Of an edge site or a credential's issuance. With the type `account`, of a connector. */
             id: string | null;
         };
         FixChange: {
@@ -7172,10 +7525,10 @@ export interface components {
             parts: components["schemas"]["LimitPart"][];
         };
         /**
-         * @description The first nine are pooled per organisation, the others are ceilings for each account. The last four are rates on each node; where limits are given by name, a rate that is left out is unlimited.
+         * @description The first ten are pooled per organisation, the others are ceilings for each account. The last four are rates on each node; where limits are given by name, a rate that is left out is unlimited.
          * @enum {string}
          */
-        LimitName: "accounts" | "projects" | "members" | "connections" | "storage_bytes" | "memory_bytes" | "streams" | "consumers" | "archive_bytes" | "subscriptions" | "payload_bytes" | "imports" | "exports" | "leaf_nodes" | "max_ack_pending" | "messages_per_second" | "bytes_per_second" | "api_calls_per_second" | "connects_per_second";
+        LimitName: "accounts" | "projects" | "members" | "connections" | "storage_bytes" | "memory_bytes" | "streams" | "consumers" | "archive_bytes" | "connectors" | "subscriptions" | "payload_bytes" | "imports" | "exports" | "leaf_nodes" | "max_ack_pending" | "schema_versions" | "messages_per_second" | "bytes_per_second" | "api_calls_per_second" | "connects_per_second";
         LimitOverride: {
             limit: components["schemas"]["LimitName"];
             /**
@@ -7914,7 +8267,7 @@ export interface components {
          * @description A right, as operations ask for it (`x-permission`) and roles hold it. `messages:*` is about payloads: messages, KV entries, objects.
          * @enum {string}
          */
-        Permission: "organization:read" | "organization:write" | "members:read" | "members:write" | "service_accounts:read" | "service_accounts:write" | "audit:read" | "projects:read" | "projects:write" | "accounts:read" | "accounts:write" | "sharing:read" | "sharing:write" | "signing_keys:read" | "signing_keys:write" | "credentials:read" | "credentials:write" | "streams:read" | "streams:write" | "consumers:read" | "consumers:write" | "kv:read" | "kv:write" | "objects:read" | "objects:write" | "messages:read" | "messages:write" | "billing:read" | "billing:write";
+        Permission: "organization:read" | "organization:write" | "members:read" | "members:write" | "service_accounts:read" | "service_accounts:write" | "audit:read" | "projects:read" | "projects:write" | "accounts:read" | "accounts:write" | "sharing:read" | "sharing:write" | "signing_keys:read" | "signing_keys:write" | "credentials:read" | "credentials:write" | "streams:read" | "streams:write" | "consumers:read" | "consumers:write" | "kv:read" | "kv:write" | "objects:read" | "objects:write" | "messages:read" | "messages:write" | "billing:read" | "billing:write" | "connectors:read" | "connectors:write" | "schemas:read" | "schemas:write";
         PermissionCheck: {
             allowed: boolean;
             permission: components["schemas"]["Permission"];
@@ -10058,7 +10411,7 @@ export interface components {
          * @description A permission; `*:read`: all that end in `:read` but `messages:read`; `*`: whatever the owner may. What counts is the owner's right at the time of the call, cut down to this.
          * @enum {string}
          */
-        TokenScope: "*" | "*:read" | "organization:read" | "organization:write" | "members:read" | "members:write" | "service_accounts:read" | "service_accounts:write" | "audit:read" | "projects:read" | "projects:write" | "accounts:read" | "accounts:write" | "sharing:read" | "sharing:write" | "signing_keys:read" | "signing_keys:write" | "credentials:read" | "credentials:write" | "streams:read" | "streams:write" | "consumers:read" | "consumers:write" | "kv:read" | "kv:write" | "objects:read" | "objects:write" | "messages:read" | "messages:write" | "billing:read" | "billing:write";
+        TokenScope: "*" | "*:read" | "organization:read" | "organization:write" | "members:read" | "members:write" | "service_accounts:read" | "service_accounts:write" | "audit:read" | "projects:read" | "projects:write" | "accounts:read" | "accounts:write" | "sharing:read" | "sharing:write" | "signing_keys:read" | "signing_keys:write" | "credentials:read" | "credentials:write" | "streams:read" | "streams:write" | "consumers:read" | "consumers:write" | "kv:read" | "kv:write" | "objects:read" | "objects:write" | "messages:read" | "messages:write" | "billing:read" | "billing:write" | "connectors:read" | "connectors:write" | "schemas:read" | "schemas:write";
         UnpinRequest: {
             group: string;
         };
@@ -10393,6 +10746,7 @@ export interface components {
         /** @description Which region's stream is meant. A change needs it while two regions have this name; see `conflicts`. */
         StreamRegion: string;
         MirrorName: components["schemas"]["StreamName"];
+        Connector: string;
         Snapshot: string;
     };
     requestBodies: never;
@@ -10989,6 +11343,325 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listConnectors: {
+        parameters: {
+            query?: {
+                /** @description Only the one of this name. */
+                "filter[name]"?: components["parameters"]["FilterName"];
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConnectorPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createConnector: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ConnectorCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Connector"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getConnector: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                connector: components["parameters"]["Connector"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Connector"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteConnector: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                connector: components["parameters"]["Connector"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    updateConnector: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                connector: components["parameters"]["Connector"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["ConnectorPatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Connector"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    pauseConnector: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                connector: components["parameters"]["Connector"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Connector"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    resetConnector: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                connector: components["parameters"]["Connector"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Connector"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    resumeConnector: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                connector: components["parameters"]["Connector"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Connector"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    testConnector: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                connector: components["parameters"]["Connector"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConnectorTest"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getConnectorStatus: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                connector: components["parameters"]["Connector"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConnectorStatus"];
+                };
             };
             default: components["responses"]["Problem"];
         };
@@ -17676,7 +18349,7 @@ export interface operations {
         parameters: {
             query: {
                 /** @description The permission. */
-                permission: "organization:read" | "organization:write" | "members:read" | "members:write" | "service_accounts:read" | "service_accounts:write" | "audit:read" | "projects:read" | "projects:write" | "accounts:read" | "accounts:write" | "sharing:read" | "sharing:write" | "signing_keys:read" | "signing_keys:write" | "credentials:read" | "credentials:write" | "streams:read" | "streams:write" | "consumers:read" | "consumers:write" | "kv:read" | "kv:write" | "objects:read" | "objects:write" | "messages:read" | "messages:write" | "billing:read" | "billing:write";
+                permission: "organization:read" | "organization:write" | "members:read" | "members:write" | "service_accounts:read" | "service_accounts:write" | "audit:read" | "projects:read" | "projects:write" | "accounts:read" | "accounts:write" | "sharing:read" | "sharing:write" | "signing_keys:read" | "signing_keys:write" | "credentials:read" | "credentials:write" | "streams:read" | "streams:write" | "consumers:read" | "consumers:write" | "kv:read" | "kv:write" | "objects:read" | "objects:write" | "messages:read" | "messages:write" | "billing:read" | "billing:write" | "connectors:read" | "connectors:write" | "schemas:read" | "schemas:write";
                 /** @description Id of a project, account or other object of the organisation. Default: the organisation. */
                 resource?: string;
                 /** @description `usrp_…` or `sa_…`; needs members:read. Default: the caller. */

@@ -42,6 +42,7 @@ tags:
 - {name: regions}
 - {name: sign-in, description: 'Single sign-on, the second factor, and what an organisation requires of sessions.'}
 - {name: snapshots, description: 'Copies of a stream at one moment, kept in its account.'}
+- {name: connectors, description: 'Copying between a stream and Kafka, RabbitMQ or a webhook.'}
 components:
   parameters:
     PageSize: {name: 'page[size]', in: query, schema: {type: integer, format: int64, minimum: 1, maximum: 500, default: 50}}
@@ -134,6 +135,7 @@ components:
     StreamRegion: {name: region, in: query, schema: {type: string}, description: Which region's stream is meant. A change needs
         it while two regions have this name; see `conflicts`.}
     MirrorName: {name: mirror, in: path, required: true, schema: {$ref: '#/components/schemas/StreamName'}}
+    Connector: {name: connector, in: path, required: true, schema: {type: string, maxLength: 64}}
     Snapshot: {name: snapshot, in: path, required: true, schema: {type: string, maxLength: 64}}
   responses:
     Problem: {description: Problem, content: {application/problem+json: {schema: {$ref: '#/components/schemas/Problem'}}}}

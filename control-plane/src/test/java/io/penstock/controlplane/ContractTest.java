@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.connectorapi.Heartbeat;
 import io.penstock.controlplane.platform.web.Public;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Self;
@@ -37,8 +38,8 @@ import org.junit.jupiter.api.Test;
 @QuarkusTest
 @TestProfile(QuickProfile.class)
 class ContractTest extends ApiTest {
-    /** Ends of the identity provider's redirects, not for clients. */
-    private static final Set<String> NOT_IN_DOCUMENT = Set.of("GET /auth/error");
+    /** Ends of the identity provider's redirects and the workers' route, which are not for clients. */
+    private static final Set<String> NOT_IN_DOCUMENT = Set.of("GET /auth/error", "POST " + Heartbeat.path("{worker}"));
 
     /** Leads to the identity provider instead of answering 401. */
     private static final String SIGN_IN = "GET /auth/login";

@@ -38,6 +38,7 @@ public class QuickProfile implements QuarkusTestProfile {
                 "penstock.person-purge.every",
                 "1s"));
         config.put("penstock.session.secret-alternate", ALTERNATE);
+        config.put("penstock.statement.connectors-secret", SECRET);
         // Tests run the rounds of the two feeds themselves.
         config.put("penstock.billing.feed-every", "off");
         config.put("penstock.alerts.webhook-allow", TestingReceiver.ALLOWED);

@@ -91,6 +91,7 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
         variables.put("QUARKUS_DATASOURCE_USERNAME", "postgres");
         variables.put("QUARKUS_DATASOURCE_PASSWORD", "postgres");
         variables.put("PENSTOCK_STATEMENT_SECRET", QuickProfile.SECRET);
+        variables.put("PENSTOCK_STATEMENT_CONNECTORS_SECRET", QuickProfile.ALTERNATE);
         variables.put("PENSTOCK_KEYSTORE_DIR", folder.resolve("keystore").toString());
         variables.put("PENSTOCK_KEYSTORE_KEK_FILE", folder.resolve("kek").toString());
         variables.put("PENSTOCK_BOOTSTRAP_DIR", folder.resolve("bootstrap").toString());

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
+import io.penstock.connectorapi.Lease;
+import io.penstock.connectorapi.SealRequest;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.accountservice.AccountService.AccountSpec;
 import io.penstock.controlplane.clients.accountservice.AccountService.AccountStatus;
@@ -30,12 +32,15 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 
 /** Keys are counted, not made; everything else keeps account-service's contract. */
 @Alternative
 @Unremovable
 @ApplicationScoped
 public class TestingAccountService implements AccountService {
+    private final Map<String, Lease> leases = new ConcurrentHashMap<>();
+    private volatile boolean refusingLeases;
     private final Map<String, AccountSpec> accounts = new ConcurrentHashMap<>();
     /** As the real one, an id that is gone is never used again: a reconciler that was under way must not bring it back. */
     private final Set<String> gone = ConcurrentHashMap.newKeySet();
@@ -266,5 +271,28 @@ public class TestingAccountService implements AccountService {
                 .getBytes(StandardCharsets.UTF_8);
         return NKeys.encodePublicKey(
                 prefix.equals("U") ? KeyType.USER : KeyType.ACCOUNT, Arrays.copyOf(id, NKeys.RAW_LENGTH));
+    }
+
+    @Override
+    public Map<String, String> sealConnectorSecrets(
+            Reason why, String accountId, String connector, SealRequest request) {
+        return request.secrets().keySet().stream()
+                .collect(Collectors.toMap(name -> name, _ -> UUID.randomUUID().toString()));
+    }
+
+    @Override
+    public void putConnectorLease(Reason why, String accountId, String connector, Lease lease) {
+        if (refusingLeases) {
+            throw ProblemException.of(ErrorCode.UNAVAILABLE, "account-service is away");
+        }
+        leases.put(connector, lease);
+    }
+
+    public Lease lease(String connector) {
+        return leases.get(connector);
+    }
+
+    public void refuseLeases(boolean refusing) {
+        refusingLeases = refusing;
     }
 }

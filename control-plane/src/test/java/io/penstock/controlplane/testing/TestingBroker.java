@@ -35,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 @ApplicationScoped
 public class TestingBroker implements Broker, Messaging {
     private static final String EPOCH = "2026-11-30T09:00:00.123456789Z";
+    private final Set<String> onOlderNodes = ConcurrentHashMap.newKeySet();
     private final ObjectMapper json = new ObjectMapper();
     private final Map<String, Map<String, Stream>> accounts = new ConcurrentHashMap<>();
 
@@ -206,8 +207,10 @@ public class TestingBroker implements Broker, Messaging {
             }
             case "STREAM.INFO" -> answer.setAll(info(stream(account, parts[2])));
             case "STREAM.STATUS" ->
-                answer.setAll(status(
-                        account, stream(account, parts[2]).config.path("name").asText()));
+                answer.put("producer_headers", !onOlderNodes.contains(account))
+                        .setAll(status(
+                                account,
+                                stream(account, parts[2]).config.path("name").asText()));
             case "STREAM.SCHEDULES" -> answer.putArray("schedules");
             case "CONSUMER.STATUS", "CONSUMER.REDRIVE" -> consumerStatus(account, parts[2], parts[3], answer);
             case "STREAM.SUBJECTS" -> subjects(stream(account, parts[2]), body, answer);
@@ -488,6 +491,15 @@ public class TestingBroker implements Broker, Messaging {
             super(message);
             this.status = status;
             this.code = code;
+        }
+    }
+
+    /** Sets whether the account's streams accept producer headers, as they do at first. */
+    public void upgraded(String account, boolean upgraded) {
+        if (upgraded) {
+            onOlderNodes.remove(account);
+        } else {
+            onOlderNodes.add(account);
         }
     }
 }

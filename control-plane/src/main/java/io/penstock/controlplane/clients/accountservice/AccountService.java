@@ -2,8 +2,11 @@ package io.penstock.controlplane.clients.accountservice;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.claims.RateLimits;
+import io.penstock.connectorapi.Lease;
+import io.penstock.connectorapi.SealRequest;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /**
  * account-service, the only holder of signing keys, as the control plane sees it. Each call says who wants it and why. Calls
@@ -202,4 +205,10 @@ public interface AccountService {
     private static RateLimits nullIfUnlimited(RateLimits limits) {
         return limits == null || limits.unlimited() ? null : limits;
     }
+
+    /** Returns the sealed values by name. The control plane cannot open them. */
+    Map<String, String> sealConnectorSecrets(Reason why, String accountId, String connector, SealRequest request);
+
+    /** Names the worker that may run or test the connector, and revokes the NATS user of the previous one. */
+    void putConnectorLease(Reason why, String accountId, String connector, Lease lease);
 }

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import io.penstock.connectorapi.Lease;
+import io.penstock.connectorapi.SealRequest;
 import io.penstock.controlplane.clients.accountservice.AccountService.AccountSpec;
 import io.penstock.controlplane.clients.accountservice.AccountService.AccountStatus;
 import io.penstock.controlplane.clients.accountservice.AccountService.ClientChange;
@@ -31,6 +33,7 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /** The internal API of account-service, for the Quarkus REST client. Times given as numbers are Unix seconds. */
 @Path("/internal/v1")
@@ -175,4 +178,20 @@ public interface AccountServiceApi {
     @POST
     @Path("/clusters/actions")
     Uni<JsonNode> changeCluster(@NotBody Reason why, AccountService.ClusterCommand command);
+
+    @POST
+    @Path("/accounts/{account}/connectors/{connector}/actions/seal")
+    Uni<Map<String, String>> sealConnectorSecrets(
+            @NotBody Reason why,
+            @PathParam("account") String account,
+            @PathParam("connector") String connector,
+            SealRequest request);
+
+    @PUT
+    @Path("/accounts/{account}/connectors/{connector}/lease")
+    Uni<Void> putConnectorLease(
+            @NotBody Reason why,
+            @PathParam("account") String account,
+            @PathParam("connector") String connector,
+            Lease lease);
 }

@@ -1,6 +1,8 @@
 package io.penstock.controlplane.clients.accountservice;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.connectorapi.Lease;
+import io.penstock.connectorapi.SealRequest;
 import io.penstock.controlplane.clients.accountservice.AccountServiceApi.Acknowledgement;
 import io.penstock.controlplane.clients.accountservice.AccountServiceApi.ActivationRequest;
 import io.penstock.controlplane.clients.accountservice.AccountServiceApi.CredentialRequest;
@@ -26,6 +28,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
@@ -199,6 +202,17 @@ public class HttpAccountService implements AccountService {
     @Override
     public JsonNode changeCluster(Reason why, ClusterCommand command) {
         return await(why, api.changeCluster(why, command));
+    }
+
+    @Override
+    public Map<String, String> sealConnectorSecrets(
+            Reason why, String accountId, String connector, SealRequest request) {
+        return await(why, api.sealConnectorSecrets(why, accountId, connector, request));
+    }
+
+    @Override
+    public void putConnectorLease(Reason why, String accountId, String connector, Lease lease) {
+        await(why, api.putConnectorLease(why, accountId, connector, lease));
     }
 
     private static Long seconds(Instant time) {

@@ -1,9 +1,12 @@
 package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.connectorapi.ConnectorNames;
 import io.penstock.controlplane.activity.edge.EdgeSiteStates;
+import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.Sample;
 import io.penstock.controlplane.clients.broker.Views;
+import io.penstock.controlplane.delivery.connector.ConnectorRows;
 import io.penstock.controlplane.recovery.snapshot.ScheduleOutcomes;
 import java.time.Instant;
 import java.util.List;
@@ -25,6 +28,7 @@ record Facts(
         List<Credential> credentials,
         Optional<Set<String>> connectedKeys,
         Optional<List<EdgeSiteStates.State>> sites,
+        List<ConnectorRows.Health> connectors,
         DeadLetterCounts.Counted deadLetters,
         List<ScheduleOutcomes.Run> snapshotRuns) {
 
@@ -53,6 +57,12 @@ record Facts(
 
     Instant now() {
         return sample().time();
+    }
+
+    /** The advisor's fixes, such as a delivery limit, would make such a consumer's connector lose messages. */
+    boolean belongsToConnector(ConsumerSample consumer) {
+        return connectors.stream()
+                .anyMatch(one -> ConnectorNames.consumer(one.id()).equals(consumer.name()));
     }
 
     boolean isComplete() {

@@ -3,6 +3,7 @@ package io.penstock.controlplane.monitoring.advisor;
 import io.penstock.controlplane.activity.connection.ConnectedKeys;
 import io.penstock.controlplane.activity.edge.EdgeSiteStates;
 import io.penstock.controlplane.activity.sample.Sample;
+import io.penstock.controlplane.delivery.connector.ConnectorRows;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.provisioning.credential.IssuanceEntity;
@@ -36,6 +37,7 @@ class FactsReader {
     private final LedgerMirror ledger;
     private final ConnectedKeys connected;
     private final EdgeSiteStates sites;
+    private final ConnectorRows connectors;
     private final DeadLetterCounts deadLetters;
     private final ScheduleOutcomes schedules;
 
@@ -49,6 +51,7 @@ class FactsReader {
             LedgerMirror ledger,
             ConnectedKeys connected,
             EdgeSiteStates sites,
+            ConnectorRows connectors,
             DeadLetterCounts deadLetters,
             ScheduleOutcomes schedules) {
         this.tenancy = tenancy;
@@ -60,12 +63,14 @@ class FactsReader {
         this.ledger = ledger;
         this.connected = connected;
         this.sites = sites;
+        this.connectors = connectors;
         this.deadLetters = deadLetters;
         this.schedules = schedules;
     }
 
     private record Rows(
             boolean anySite,
+            List<ConnectorRows.Health> connectors,
             boolean production,
             List<Facts.Credential> credentials,
             List<ScheduleOutcomes.Run> snapshotRuns,
@@ -87,6 +92,7 @@ class FactsReader {
                 rows.credentials(),
                 keys,
                 rows.anySite() ? ifTold(() -> sites.read(orgId, account)) : Optional.of(List.of()),
+                rows.connectors(),
                 deadLetters.of(sample),
                 rows.snapshotRuns());
     }
@@ -101,6 +107,7 @@ class FactsReader {
                 credentials(sample.accountId(), sample.time().minus(thresholds.expiringWithin()));
         return new Rows(
                 sites.any(sample.accountId()),
+                connectors.health(scope, sample.accountId()),
                 projects.findById(accounts.any(scope, sample.accountId()).projectId)
                         .isProduction(),
                 credentials,

@@ -23,6 +23,7 @@ public enum FindingKind {
     DEAD_LETTERS_REFUSED(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
     ORIGIN_STALLED(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
     EDGE_SITE_DISCONNECTED(Permission.CREDENTIALS_READ, Permission.CREDENTIALS_WRITE),
+    CONNECTOR_STALLED(Permission.CONNECTORS_READ, Permission.CONNECTORS_WRITE),
     SNAPSHOT_FAILED(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
     ARCHIVE_FULL(Permission.STREAMS_READ, Permission.STREAMS_WRITE);
 
@@ -47,6 +48,7 @@ public enum FindingKind {
         return this == DEAD_LETTERS_WAITING
                 || this == DEAD_LETTERS_REFUSED
                 || this == ORIGIN_STALLED
+                || this == CONNECTOR_STALLED
                 || this == EDGE_SITE_DISCONNECTED
                 || this == SNAPSHOT_FAILED
                 || this == ARCHIVE_FULL;

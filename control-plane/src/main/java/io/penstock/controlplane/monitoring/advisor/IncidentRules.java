@@ -1,11 +1,13 @@
 package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.connectorapi.ConnectorState;
 import io.penstock.controlplane.activity.edge.EdgeSiteStates;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.StreamSample;
 import io.penstock.controlplane.clients.broker.ArchiveSetting;
 import io.penstock.controlplane.clients.broker.ConsumerMetadata;
+import io.penstock.controlplane.delivery.connector.ConnectorRows;
 import io.penstock.controlplane.monitoring.advisor.Finding.Evidence;
 import io.penstock.controlplane.monitoring.advisor.Finding.Severity;
 import io.penstock.controlplane.recovery.snapshot.ScheduleOutcomes;
@@ -16,10 +18,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The findings on work that has stopped: dead letters, stalled origins, failed snapshots, a full archive and lost sites. Pure. */
+/** The findings on work that has stopped: dead letters, stalled origins and connectors, failed snapshots, a full archive and lost sites. Pure. */
 final class IncidentRules {
     private static final double NEARLY_FULL = 0.9;
 
@@ -33,6 +36,7 @@ final class IncidentRules {
 
     void check(Verdicts verdicts) {
         deadLetters(verdicts);
+        facts.connectors().forEach(connector -> connector(connector, verdicts));
         archive(verdicts);
         facts.sample().streams().forEach(stream -> copies(stream, verdicts));
         facts.snapshotRuns().forEach(run -> snapshot(run, verdicts));
@@ -44,7 +48,8 @@ final class IncidentRules {
 
     /** Whether an outage may be found soon. It causes no traffic that would wake an idle account. */
     boolean needsWatching() {
-        return facts.sites().orElse(List.of()).stream()
+        return facts.connectors().stream().anyMatch(connector -> connector.state() != ConnectorState.PAUSED)
+                || facts.sites().orElse(List.of()).stream()
                         .anyMatch(site -> site.connected()
                                 || downFor(site).filter(down -> !isOutage(down)).isPresent())
                 || facts.sample().streams().stream()
@@ -153,6 +158,30 @@ final class IncidentRules {
                     "The latest snapshot of " + stream.words() + " was not taken: " + run.error(),
                     List.of(),
                     "Remove the cause before the next run. Earlier snapshots are kept."));
+        }
+    }
+
+    /** A connector that retries or waits for a long time needs attention as much as a stalled one. */
+    private void connector(ConnectorRows.Health connector, Verdicts verdicts) {
+        Duration down = Duration.between(Objects.requireNonNullElse(connector.downSince(), facts.now()), facts.now());
+        boolean stalled = switch (connector.state()) {
+            case STALLED -> true;
+            case WAITING, RETRYING -> isOutage(down);
+            case RUNNING, PAUSED -> false;
+        };
+        Target target = Target.ofConnector(connector.id(), connector.name());
+        if (stalled) {
+            verdicts.found(
+                    incident(
+                            FindingKind.CONNECTOR_STALLED,
+                            Severity.WARNING,
+                            target,
+                            "A connector is stalled",
+                            ("It is copying nothing. " + Objects.toString(connector.reason(), "")).strip(),
+                            down.isPositive() ? List.of(Evidence.span("Stopped for", down)) : List.of(),
+                            "Remove the cause that the connector's page shows. Messages that expire at the source meanwhile are never copied."));
+        } else if (connector.state() == ConnectorState.WAITING || connector.state() == ConnectorState.RETRYING) {
+            verdicts.undecided(FindingKind.CONNECTOR_STALLED, target, "");
         }
     }
 

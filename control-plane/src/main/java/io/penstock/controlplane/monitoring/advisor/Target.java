@@ -14,7 +14,7 @@ import java.util.Optional;
  * What a finding or an alert is about.
  *
  * @param stream of a stream, a bucket or a consumer; else null
- * @param id of an edge site or a credential's issuance; else null
+ * @param id of a connector, an edge site or a credential's issuance; else null
  */
 @Schema(name = "FindingTarget", description = "What a finding or an alert is about.")
 public record Target(
@@ -24,7 +24,7 @@ public record Target(
         @Nullable @Doc("Of a stream, a bucket or a consumer.")
         String stream,
 
-        @Nullable @Doc("Of an edge site or a credential's issuance.")
+        @Nullable @Doc("Of an edge site or a credential's issuance. With the type `account`, of a connector.")
         String id) {
     public enum Type {
         ACCOUNT,
@@ -55,6 +55,11 @@ public record Target(
         return new Target(type, kind.name(stream), stream, null);
     }
 
+    /** It has the account's type, because the previous release fails on an alert whose target has an unknown one. */
+    static Target ofConnector(String id, String name) {
+        return new Target(Type.ACCOUNT, name, null, id);
+    }
+
     public static Target ofConsumer(String stream, String consumer) {
         return new Target(Type.CONSUMER, consumer, stream, null);
     }
@@ -66,7 +71,7 @@ public record Target(
 
     public String words() {
         return switch (type) {
-            case ACCOUNT -> "the account";
+            case ACCOUNT -> id == null ? "the account" : "connector " + name;
             case STREAM -> "stream " + name;
             case KV_BUCKET, OBJECT_BUCKET -> "bucket " + name;
             case CONSUMER -> "consumer " + name + " of " + stream;
@@ -78,7 +83,7 @@ public record Target(
     /** The target's page in the console, below its account's. */
     public String consolePath() {
         return switch (type) {
-            case ACCOUNT -> "";
+            case ACCOUNT -> id == null ? "" : "/connectors/" + id;
             case STREAM -> "/streams/" + segment(name);
             case KV_BUCKET -> "/kv/" + segment(name);
             case OBJECT_BUCKET -> "/objects/" + segment(name);

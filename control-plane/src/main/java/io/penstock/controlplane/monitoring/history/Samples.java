@@ -4,8 +4,10 @@ import io.penstock.controlplane.activity.sample.Sample;
 import io.penstock.controlplane.activity.sample.SampleBounds;
 import io.penstock.controlplane.activity.sample.SampleReader;
 import io.penstock.controlplane.activity.sample.Snapshot;
+import io.penstock.controlplane.delivery.connector.ConnectorRows;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -49,6 +51,10 @@ public class Samples {
     /** Has an idle account sampled as soon as one in use would be. */
     public void wake(String orgId, String accountId) {
         wake(orgId, accountId, clock.instant().plus(interval));
+    }
+
+    void connectorChanged(@Observes ConnectorRows.Changed event) {
+        wakeInTransaction(event.accountId());
     }
 
     /** As {@link #wake}, in the caller's transaction. */

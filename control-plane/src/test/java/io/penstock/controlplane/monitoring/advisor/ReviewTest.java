@@ -22,10 +22,12 @@ import static io.penstock.controlplane.testing.SampleOf.unlisted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.MissingNode;
+import io.penstock.connectorapi.ConnectorState;
 import io.penstock.controlplane.activity.edge.EdgeSiteStates;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.Sample;
 import io.penstock.controlplane.activity.sample.StreamSample;
+import io.penstock.controlplane.delivery.connector.ConnectorRows;
 import io.penstock.controlplane.recovery.snapshot.ScheduleOutcomes;
 import io.penstock.controlplane.testing.SampleOf;
 import java.time.Instant;
@@ -42,6 +44,7 @@ class ReviewTest {
 
     private Review review = Review.NONE;
     private boolean production = true;
+    private List<ConnectorRows.Health> connectors = List.of();
     private List<ScheduleOutcomes.Run> runs = List.of();
     private List<Facts.Credential> credentials = List.of();
     private Optional<Set<String>> connected = Optional.of(Set.of());
@@ -302,6 +305,23 @@ class ReviewTest {
     }
 
     @Test
+    void aConnectorIsFoundWhenItStallsOrRetriesForLong() {
+        Instant since = account(0).time();
+        connectors =
+                List.of(new ConnectorRows.Health("conn_1", "in", ConnectorState.RETRYING, "Wrong password.", since));
+        assertThat(check(account(0))).isEmpty();
+        assertThat(isWatched(account(0))).isTrue();
+        assertThat(check(account(3600))).containsExactly(FindingKind.CONNECTOR_STALLED);
+        assertThat(finding().summary()).contains("Wrong password.");
+        assertThat(finding().target().consolePath()).isEqualTo("/connectors/conn_1");
+        assertThat(finding().kind().isIncident()).isTrue();
+        connectors = List.of(new ConnectorRows.Health("conn_1", "in", ConnectorState.PAUSED, null, since));
+        assertThat(check(account(3600))).isEmpty();
+        connectors = List.of(new ConnectorRows.Health("conn_1", "in", ConnectorState.STALLED, "Too large.", null));
+        assertThat(check(account(3600))).containsExactly(FindingKind.CONNECTOR_STALLED);
+    }
+
+    @Test
     void aFailedSnapshotIsFoundUntilARunSucceeds() {
         Sample sample = account(0, stream("", ""));
         List<ScheduleOutcomes.Run> running = List.of(new ScheduleOutcomes.Run("S", true, null));
@@ -438,7 +458,8 @@ class ReviewTest {
     }
 
     private Facts facts(Sample sample) {
-        return new Facts(new SampleIndex(sample), production, 3, credentials, connected, sites, deadLetters, runs);
+        return new Facts(
+                new SampleIndex(sample), production, 3, credentials, connected, sites, connectors, deadLetters, runs);
     }
 
     private boolean isWatched(Sample sample) {

@@ -1,0 +1,245 @@
+package io.penstock.controlplane.delivery.connector;
+
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.delivery.connector.ConnectorBodies.Connector;
+import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorCreate;
+import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorPatch;
+import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorStatus;
+import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorTest;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Tag;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.controlplane.platform.web.Body;
+import io.penstock.controlplane.platform.web.Idempotency;
+import io.penstock.controlplane.platform.web.Paging;
+import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.controlplane.platform.web.Secrets;
+import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.HeaderParam;
+import jakarta.ws.rs.PATCH;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.UriInfo;
+import java.util.List;
+import java.util.Map;
+import org.jboss.resteasy.reactive.RestResponse;
+
+/** An account's connectors. */
+@Path("/v1/accounts/{account}/connectors")
+@Tag("connectors")
+@Produces("application/json")
+@RunOnVirtualThread
+public class ConnectorResource {
+    private final AccountAccess access;
+    private final ConnectorRows rows;
+    private final Connectors connectors;
+    private final ConnectionTests tests;
+    private final WorkerStatements workers;
+    private final Commands commands;
+    private final Idempotency idempotency;
+    private final Secrets secrets;
+    private final Paging paging;
+
+    ConnectorResource(
+            AccountAccess access,
+            ConnectorRows rows,
+            Connectors connectors,
+            ConnectionTests tests,
+            WorkerStatements workers,
+            Commands commands,
+            Idempotency idempotency,
+            Secrets secrets,
+            Paging paging) {
+        this.access = access;
+        this.rows = rows;
+        this.connectors = connectors;
+        this.tests = tests;
+        this.workers = workers;
+        this.commands = commands;
+        this.idempotency = idempotency;
+        this.secrets = secrets;
+        this.paging = paging;
+    }
+
+    @GET
+    @Requires(Permission.CONNECTORS_READ)
+    @Endpoint(id = "listConnectors", summary = "List connectors")
+    public Paging.Page<Connector> list(
+            @PathParam("account") String account, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
+        Window window = paging.window(uri);
+        List<Connector> all =
+                access.require(account, Permission.CONNECTORS_READ, (scope, _) -> rows.list(scope, account)).stream()
+                        .filter(row ->
+                                name == null || name.equals(row.settings().name()))
+                        .map(ConnectorRow::view)
+                        .toList();
+        return paging.slice(window, all, Connector::id);
+    }
+
+    @POST
+    @Requires(Permission.CONNECTORS_WRITE)
+    @Consumes("application/json")
+    @Endpoint(
+            id = "createConnector",
+            summary = "Create a connector",
+            description =
+                    "This and every later change also need `messages:read` for an outbound connector, and "
+                            + "`messages:write` for an inbound one or a dead-letter subject. A repeated call omits `signing_secret`.",
+            parameters = "IdemKey")
+    @Returns(status = 201)
+    public RestResponse<Connector> create(
+            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<ConnectorCreate> body) {
+        var _ = body.read();
+        workers.requireConfigured();
+        Draft draft = Draft.of(null, body.object());
+        if (dryRun) {
+            return DryRuns.answer(connectors.tryCreate(account, draft));
+        }
+        // A plain hash of the body would let a reader of the database guess its password.
+        return idempotency.once(
+                secrets.mac("connector-request", body.object().toString()), () -> connectors.create(account, draft));
+    }
+
+    @GET
+    @Requires(Permission.CONNECTORS_READ)
+    @Path("/{connector}")
+    @Endpoint(id = "getConnector", summary = "Get a connector")
+    public RestResponse<Connector> get(@PathParam("account") String account, @PathParam("connector") String id) {
+        return Etags.ok(read(account, id).view());
+    }
+
+    @GET
+    @Requires(Permission.CONNECTORS_READ)
+    @Path("/{connector}/status")
+    @Endpoint(
+            id = "getConnectorStatus",
+            summary = "Get a connector's status",
+            description = "Workers report every 5 s.")
+    public ConnectorStatus status(@PathParam("account") String account, @PathParam("connector") String id) {
+        return read(account, id).status();
+    }
+
+    @PATCH
+    @Requires(Permission.CONNECTORS_WRITE)
+    @Path("/{connector}")
+    @Consumes({"application/merge-patch+json", "application/json"})
+    @Endpoint(
+            id = "updateConnector",
+            summary = "Change a connector",
+            description = "The connector restarts from its position.",
+            parameters = "IfMatchRequired")
+    public RestResponse<Connector> update(
+            @PathParam("account") String account,
+            @PathParam("connector") String id,
+            @HeaderParam("If-Match") String ifMatch,
+            @QueryParam("dry_run") boolean dryRun,
+            Body<ConnectorPatch> body) {
+        for (String field : List.of("type", "stream")) {
+            if (body.object().has(field)) {
+                throw ProblemException.invalidField(
+                        ErrorCode.IMMUTABLE_FIELD,
+                        field,
+                        "immutable",
+                        "it cannot be changed; create another connector");
+            }
+        }
+        var _ = body.read();
+        ConnectorRow row = connectors.forChange(account, id);
+        Etags.require(ifMatch, row.etag());
+        Draft draft = Draft.of(row.settings(), body.object());
+        return dryRun ? DryRuns.answer(connectors.tryUpdate(row, draft)) : Etags.ok(connectors.update(row, draft));
+    }
+
+    @DELETE
+    @Requires(Permission.CONNECTORS_WRITE)
+    @Path("/{connector}")
+    @Endpoint(
+            id = "deleteConnector",
+            summary = "Delete a connector",
+            description = "Its secrets, position and consumer are deleted too.")
+    public RestResponse<Object> delete(
+            @PathParam("account") String account,
+            @PathParam("connector") String id,
+            @HeaderParam("If-Match") String ifMatch,
+            @QueryParam("dry_run") boolean dryRun) {
+        ConnectorRow row = connectors.forChange(account, id);
+        Etags.check(ifMatch, row.etag());
+        return commands.delete(
+                account, dryRun, scope -> connectors.delete(scope, row), () -> connectors.afterDeletion(row));
+    }
+
+    @POST
+    @Requires(Permission.CONNECTORS_WRITE)
+    @Path("/{connector}/actions/test")
+    @Endpoint(
+            id = "testConnector",
+            summary = "Test a connector's connection",
+            description = "Takes up to 28 s. An account can run six tests a minute.")
+    public ConnectorTest test(
+            @PathParam("account") String account, @PathParam("connector") String id, Body<Void> body) {
+        body.requireEmpty();
+        return tests.run(connectors.forChange(account, id));
+    }
+
+    @POST
+    @Requires(Permission.CONNECTORS_WRITE)
+    @Path("/{connector}/actions/pause")
+    @Endpoint(
+            id = "pauseConnector",
+            summary = "Pause a connector",
+            description = "Its worker stops it at the next heartbeat, within about 5 s.")
+    public RestResponse<Connector> pause(
+            @PathParam("account") String account, @PathParam("connector") String id, Body<Void> body) {
+        body.requireEmpty();
+        return setPaused(account, id, true);
+    }
+
+    @POST
+    @Requires(Permission.CONNECTORS_WRITE)
+    @Path("/{connector}/actions/resume")
+    @Endpoint(id = "resumeConnector", summary = "Resume a connector")
+    public RestResponse<Connector> resume(
+            @PathParam("account") String account, @PathParam("connector") String id, Body<Void> body) {
+        body.requireEmpty();
+        return setPaused(account, id, false);
+    }
+
+    @POST
+    @Requires(Permission.CONNECTORS_WRITE)
+    @Path("/{connector}/actions/reset")
+    @Endpoint(
+            id = "resetConnector",
+            summary = "Reset a connector",
+            description =
+                    "It forgets its position and begins at `start`: `all` copies messages again, and `new` skips those not yet copied.")
+    public RestResponse<Connector> reset(
+            @PathParam("account") String account, @PathParam("connector") String id, Body<Void> body) {
+        body.requireEmpty();
+        return Etags.ok(connectors.reset(connectors.forChange(account, id)));
+    }
+
+    private RestResponse<Connector> setPaused(String account, String id, boolean paused) {
+        ConnectorRow row = connectors.forChange(account, id);
+        Settings settings = new Settings(
+                row.settings().name(), paused, row.definition(), row.settings().secrets());
+        return Etags.ok(connectors.update(row, new Draft(settings, Map.of())));
+    }
+
+    private ConnectorRow read(String account, String id) {
+        return access.require(account, Permission.CONNECTORS_READ, (scope, _) -> rows.get(scope, account, id));
+    }
+}

@@ -1,0 +1,121 @@
+package io.penstock.controlplane.delivery.connector;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.connectorapi.ConnectorConsumer;
+import io.penstock.connectorapi.ConnectorNames;
+import io.penstock.connectorapi.ConnectorType;
+import io.penstock.connectorapi.Definition;
+import io.penstock.controlplane.clients.broker.ConfigCodec;
+import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.StreamPlace;
+import io.penstock.controlplane.clients.region.Regions;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.streams.stream.StreamAccess;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.List;
+
+/** Checks a connector against its stream, and manages the consumer of an outbound one. Call it outside any transaction. */
+@ApplicationScoped
+class ConnectorStreams {
+    private final StreamAccess streams;
+    private final JetStream jetStream;
+    private final Regions regions;
+
+    ConnectorStreams(StreamAccess streams, JetStream jetStream, Regions regions) {
+        this.streams = streams;
+        this.jetStream = jetStream;
+        this.regions = regions;
+    }
+
+    /** Refuses a definition that the account's streams cannot serve. Returns the stream's region. */
+    String check(String account, Definition definition) {
+        StreamAccess.Found stream = JetStream.ifThere(
+                        () -> streams.find(account, definition.stream(), Permission.CONNECTORS_WRITE))
+                .orElseThrow(() -> Fields.invalid("stream", "the account has no stream " + definition.stream()));
+        if (definition.type().inbound()) {
+            JsonNode config = stream.info().path("config");
+            Fields.check(!config.hasNonNull("mirror"), "stream", "a mirror takes no published messages");
+            for (String setting : List.of("sealed", "no_ack", "allow_msg_counter")) {
+                Fields.check(
+                        !config.path(setting).asBoolean(),
+                        "stream",
+                        "a connector cannot write to a stream with " + setting);
+            }
+            String subjects = definition.subjectPrefix() + (definition.kafka() == null ? ".>" : ".*");
+            Fields.check(
+                    stream.takes(subjects),
+                    "subject_prefix",
+                    "stream " + stream.name() + " does not store " + subjects
+                            + "; add that subject to it, or choose another prefix");
+        }
+        if (definition.type() == ConnectorType.KAFKA_IN
+                && !jetStream
+                        .ensure(account, "STREAM.STATUS." + stream.name(), null)
+                        .path("producer_headers")
+                        .asBoolean()) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT, "kafka_in is available once all broker nodes are upgraded.");
+        }
+        String deadLetters = definition.deadLetterSubject();
+        if (deadLetters != null) {
+            Fields.check(
+                    !stream.takes(deadLetters),
+                    "dead_letter_subject",
+                    "dead letters cannot go into the connector's own stream");
+            Fields.check(
+                    !jetStream.streamNames(account, deadLetters).isEmpty(),
+                    "dead_letter_subject",
+                    "no stream stores " + deadLetters + "; create one first");
+        }
+        return regions.home(StreamPlace.region(stream.info()).orElse(null)).name();
+    }
+
+    void createConsumer(String account, String id, Definition definition, boolean dryRun) {
+        if (!definition.type().inbound()) {
+            put(account, definition.stream(), ConnectorConsumer.config(id, definition), "create", dryRun);
+        }
+    }
+
+    /**
+     * Brings the consumer's filters and dead-letter subject up to date. A missing consumer stays missing, because only
+     * a reset may choose a new position. A dead-letter subject is never removed, because the previous runner may still
+     * terminate messages.
+     */
+    void updateConsumer(String account, String id, Definition definition, boolean dryRun) {
+        if (definition.type().inbound()) {
+            return;
+        }
+        JetStream.ifThere(() -> jetStream.consumer(account, definition.stream(), ConnectorNames.consumer(id)))
+                .ifPresent(info -> {
+                    ObjectNode unfiltered = info.path("config")
+                            .<ObjectNode>deepCopy()
+                            .remove(List.of("filter_subject", "filter_subjects"));
+                    ObjectNode config = ConfigCodec.merge(
+                            unfiltered, ConnectorConsumer.config(id, definition).retain("filter_subjects", "metadata"));
+                    if (!config.equals(info.path("config"))) {
+                        put(account, definition.stream(), config, "update", dryRun);
+                    }
+                });
+    }
+
+    void deleteConsumer(String account, String id, String stream) {
+        var _ = JetStream.ifThere(
+                () -> jetStream.delete(account, "CONSUMER.DELETE." + stream + "." + ConnectorNames.consumer(id)));
+    }
+
+    private void put(String account, String stream, ObjectNode config, String action, boolean dryRun) {
+        ObjectNode request = config.objectNode()
+                .put("stream_name", stream)
+                .put("action", action)
+                .set("config", config);
+        String names = stream + "." + config.path("name").asText();
+        if (dryRun) {
+            jetStream.check(account, "CONSUMER." + names, request);
+        } else {
+            jetStream.ensure(account, "CONSUMER.CREATE." + names, request);
+        }
+    }
+}

@@ -1,0 +1,227 @@
+package io.penstock.controlplane.delivery.connector;
+
+import io.penstock.connectorapi.Definition;
+import io.penstock.connectorapi.SealRequest;
+import io.penstock.controlplane.clients.accountservice.AccountService;
+import io.penstock.controlplane.clients.command.DryRun;
+import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Outcome;
+import io.penstock.controlplane.delivery.connector.ConnectorBodies.Connector;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.web.Idempotency;
+import io.penstock.controlplane.platform.web.Ids;
+import io.penstock.controlplane.platform.web.RequestInfo;
+import io.penstock.controlplane.platform.web.Secrets;
+import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.egress.WebhookSignature;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jboss.logging.Logger;
+
+/**
+ * A caller's changes to connectors. The broker and account-service are called before the row is written, and
+ * {@link ConnectorCleanup} is scheduled first, so it undoes a change whose row never arrives.
+ */
+@ApplicationScoped
+class Connectors {
+    private static final Logger LOG = Logger.getLogger(Connectors.class);
+
+    /** Longer than any request. */
+    private static final Duration UNDO_AFTER = Duration.ofMinutes(5);
+
+    /** The time that a worker gets to stop in an orderly way before its NATS user is revoked. */
+    private static final Duration REVOKE_AFTER = Duration.ofSeconds(20);
+
+    private final RequestInfo request;
+    private final AccountAccess access;
+    private final ConnectorRows rows;
+    private final ConnectorStreams streams;
+    private final ConnectorCleanup cleanup;
+    private final AccountService accountService;
+    private final Idempotency idempotency;
+    private final DryRuns dryRuns;
+    private final Secrets secrets;
+    private final Ids ids;
+
+    Connectors(
+            RequestInfo request,
+            AccountAccess access,
+            ConnectorRows rows,
+            ConnectorStreams streams,
+            ConnectorCleanup cleanup,
+            AccountService accountService,
+            Idempotency idempotency,
+            DryRuns dryRuns,
+            Secrets secrets,
+            Ids ids) {
+        this.request = request;
+        this.access = access;
+        this.rows = rows;
+        this.streams = streams;
+        this.cleanup = cleanup;
+        this.accountService = accountService;
+        this.idempotency = idempotency;
+        this.dryRuns = dryRuns;
+        this.secrets = secrets;
+        this.ids = ids;
+    }
+
+    /** The connector, if the caller may change it. */
+    ConnectorRow forChange(String account, String id) {
+        return write(account, scope -> {
+            ConnectorRow row = rows.get(scope, account, id);
+            requirePayloadRights(scope, row.definition());
+            return row;
+        });
+    }
+
+    DryRun tryCreate(String account, Draft draft) {
+        String id = ids.next("conn");
+        String region = admit(account, id, draft.settings());
+        return dryRuns.of(
+                account,
+                scope -> Outcome.created(rows.insert(scope, account, id, region, draft.unsealed())
+                        .view()));
+    }
+
+    Idempotency.Answer<Connector> create(String account, Draft draft) {
+        String id = ids.next("conn");
+        Definition definition = draft.settings().definition();
+        String region = admit(account, id, draft.settings());
+        Map<String, String> entered = new TreeMap<>(draft.entered());
+        String generated = definition.webhook() == null || entered.containsKey(SealRequest.SIGNING_SECRET)
+                ? null
+                : WebhookSignature.secret(secrets.random(WebhookSignature.KEY_BYTES));
+        if (generated != null) {
+            entered.put(SealRequest.SIGNING_SECRET, generated);
+        }
+        Settings settings = sealed(account, id, new Draft(draft.settings(), entered));
+        prepareUndo(account, id, definition);
+        streams.createConsumer(account, id, definition, /* dryRun= */ false);
+        return write(account, scope -> {
+            ConnectorRow row = rows.insert(scope, account, id, region, settings);
+            return idempotency.settle(
+                    new Idempotency.Answer<>(201, row.view(generated), row.view(), row.etag(), row.path()));
+        });
+    }
+
+    DryRun tryUpdate(ConnectorRow row, Draft draft) {
+        String region = admitChange(row, draft.settings());
+        if (!draft.settings().definition().equals(row.definition())) {
+            streams.updateConsumer(row.account(), row.id(), draft.settings().definition(), /* dryRun= */ true);
+        }
+
+        return dryRuns.of(
+                row.account(),
+                scope -> Outcome.changed(
+                        row.view(),
+                        rows.update(scope, row, region, draft.unsealed()).view()));
+    }
+
+    Connector update(ConnectorRow row, Draft draft) {
+        String region = admitChange(row, draft.settings());
+        Settings settings = sealed(row.account(), row.id(), draft);
+        if (!settings.definition().equals(row.definition())) {
+            prepareUndo(row.account(), row.id(), row.definition());
+            streams.updateConsumer(row.account(), row.id(), settings.definition(), /* dryRun= */ false);
+        }
+        return write(row.account(), scope -> {
+            ConnectorRow after = rows.update(scope, row, region, settings);
+            cleanup.schedule(scope, row.account(), row.id(), row.definition().stream(), REVOKE_AFTER);
+            return after.view();
+        });
+    }
+
+    /** The previous runner is revoked first, so that it cannot take messages from the new consumer. */
+    Connector reset(ConnectorRow row) {
+        String account = row.account();
+        String region = streams.check(account, row.definition());
+        ConnectorRow held = write(account, scope -> rows.beginReset(scope, row));
+        try {
+            cleanup.release(account, row.id(), held.epoch());
+            streams.deleteConsumer(account, row.id(), row.definition().stream());
+            streams.createConsumer(account, row.id(), held.definition(), /* dryRun= */ false);
+        } catch (RuntimeException failed) {
+            write(account, _ -> rows.abandonReset(row));
+            throw failed;
+        }
+        return write(account, scope -> rows.endReset(scope, held, region).view());
+    }
+
+    Outcome<Connector> delete(Scope scope, ConnectorRow row) {
+        rows.delete(scope, row);
+        cleanup.schedule(scope, row.account(), row.id(), row.definition().stream(), REVOKE_AFTER);
+        return Outcome.deleted(row.view());
+    }
+
+    /** Frees the consumer at once, so that a replacement fits the stream's limits. */
+    void afterDeletion(ConnectorRow row) {
+        try {
+            streams.deleteConsumer(row.account(), row.id(), row.definition().stream());
+        } catch (RuntimeException failed) {
+            LOG.infof("the consumer of connector %s is deleted later: %s", row.id(), failed.toString());
+        }
+    }
+
+    private String admit(String account, String id, Settings settings) {
+        write(account, scope -> {
+            requirePayloadRights(scope, settings.definition());
+            rows.requireRoom(scope, account, settings.name());
+            return null;
+        });
+        String region = streams.check(account, settings.definition());
+        streams.createConsumer(account, id, settings.definition(), /* dryRun= */ true);
+        return region;
+    }
+
+    /** Pausing, renaming and new secrets work without the broker. */
+    private String admitChange(ConnectorRow row, Settings settings) {
+        write(row.account(), scope -> {
+            requirePayloadRights(scope, settings.definition());
+            rows.requireUnchanged(scope, row, settings.name());
+            return null;
+        });
+        boolean resumes = row.settings().paused() && !settings.paused();
+        return resumes || !settings.definition().equals(row.definition())
+                ? streams.check(row.account(), settings.definition())
+                : row.region();
+    }
+
+    private void prepareUndo(String account, String id, Definition definition) {
+        if (!definition.type().inbound()) {
+            write(account, scope -> {
+                cleanup.schedule(scope, account, id, definition.stream(), UNDO_AFTER);
+                return null;
+            });
+        }
+    }
+
+    private Settings sealed(String account, String id, Draft draft) {
+        if (draft.entered().isEmpty()) {
+            return draft.settings();
+        }
+        AccountService.Reason why =
+                new AccountService.Reason(request.principal().userId(), "connector.seal", request.requestId());
+        return draft.settings()
+                .with(accountService.sealConnectorSecrets(
+                        why,
+                        account,
+                        id,
+                        new SealRequest(draft.settings().definition().destination(), draft.entered())));
+    }
+
+    private static void requirePayloadRights(Scope scope, Definition definition) {
+        scope.require(definition.type().inbound() ? Permission.MESSAGES_WRITE : Permission.MESSAGES_READ);
+        if (definition.deadLetterSubject() != null) {
+            scope.require(Permission.MESSAGES_WRITE);
+        }
+    }
+
+    private <T> T write(String account, Function<Scope, T> work) {
+        return access.require(account, Permission.CONNECTORS_WRITE, (scope, _) -> work.apply(scope));
+    }
+}

@@ -1,0 +1,223 @@
+package io.penstock.controlplane.delivery.connector;
+
+import static io.penstock.controlplane.delivery.connector.Fields.check;
+import static io.penstock.controlplane.delivery.connector.Fields.choice;
+import static io.penstock.controlplane.delivery.connector.Fields.optional;
+import static io.penstock.controlplane.delivery.connector.Fields.required;
+import static io.penstock.controlplane.delivery.connector.Fields.unused;
+
+import io.penstock.connectorapi.ConnectorType;
+import io.penstock.connectorapi.Definition;
+import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorCreate;
+import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorKafka;
+import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorRabbitMq;
+import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorTls;
+import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorWebhookInput;
+import io.penstock.controlplane.platform.web.Names;
+import io.penstock.controlplane.platform.web.SubjectPatterns;
+import io.penstock.egress.WebhookUrl;
+import io.penstock.protocol.Subjects;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** Validates a connector's settings and fills in their defaults. Pure. */
+final class Definitions {
+    static final int MAX_FILTERS = 32;
+    static final int MAX_CONCURRENCY = 16;
+
+    private static final int MAX_NAME_BYTES = 255;
+    private static final int MAX_PREFIX_BYTES = 200;
+    private static final List<String> MECHANISMS = List.of("PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512");
+
+    private Definitions() {}
+
+    static Definition of(ConnectorCreate form) {
+        ConnectorType type = choice("type", form.type(), ConnectorType.values(), null);
+        String stream = required("stream", form.stream(), MAX_NAME_BYTES);
+        check(Names.isBrokerName(stream), "stream", Names.BROKER_RULE);
+        Definition.Start start = choice("start", form.start(), Definition.Start.values(), Definition.Start.ALL);
+        check(
+                type != ConnectorType.RABBITMQ_IN || start == Definition.Start.ALL,
+                "start",
+                "a queue is always read from its oldest message; use all");
+        Definition.OnError onError =
+                choice("on_error", form.onError(), Definition.OnError.values(), Definition.OnError.STALL);
+        String deadLetters = optional("dead_letter_subject", form.deadLetterSubject(), MAX_NAME_BYTES);
+        check(
+                deadLetters != null || onError == Definition.OnError.STALL,
+                "dead_letter_subject",
+                "it is required with on_error dead_letter");
+        if (type.inbound()) {
+            unused("filter_subjects", form.filterSubjects(), type);
+        } else {
+            unused("subject_prefix", form.subjectPrefix(), type);
+        }
+        Definition.Tls tls = tls(Objects.requireNonNullElse(form.tls(), new ConnectorTls(null, null, null)));
+        return new Definition(
+                type,
+                stream,
+                start,
+                onError,
+                deadLetters == null ? null : literal("dead_letter_subject", deadLetters),
+                type.inbound() ? prefix(form.subjectPrefix()) : null,
+                filters(Objects.requireNonNullElse(form.filterSubjects(), List.of())),
+                tls,
+                applies("kafka", form.kafka(), type) ? kafka(form.kafka(), type, tls) : null,
+                applies("rabbitmq", form.rabbitmq(), type) ? rabbitMq(form.rabbitmq(), type, tls) : null,
+                applies("webhook", form.webhook(), type) ? webhook(form.webhook(), tls) : null);
+    }
+
+    static WebhookUrl url(String given) {
+        try {
+            return WebhookUrl.parse(Objects.toString(Fields.stripped(given), ""));
+        } catch (IllegalArgumentException wrong) {
+            throw Fields.invalid("webhook.url", wrong.getMessage());
+        }
+    }
+
+    /** A type requires the section that its name begins with, and refuses the others. */
+    private static boolean applies(String section, Object given, ConnectorType type) {
+        if (!type.wire().startsWith(section)) {
+            unused(section, given, type);
+            return false;
+        }
+        check(given != null, section, "it is required for " + type.wire());
+        return true;
+    }
+
+    private static String prefix(String given) {
+        return literal(
+                "subject_prefix",
+                required("subject_prefix", given, MAX_PREFIX_BYTES).replaceFirst("\\.[*>]?$", ""));
+    }
+
+    private static String literal(String field, String subject) {
+        check(
+                SubjectPatterns.isPattern(subject) && !Subjects.hasWildcard(subject),
+                field,
+                "a subject without wildcards and spaces, such as orders.imported");
+        check(
+                Stream.of("$", "_INBOX", "_R_").noneMatch(subject::startsWith),
+                field,
+                "subjects that begin with $, _INBOX or _R_ are reserved");
+        return subject;
+    }
+
+    private static List<String> filters(List<String> given) {
+        check(given.size() <= MAX_FILTERS, "filter_subjects", "at most " + MAX_FILTERS + " subjects");
+        List<String> filters = given.stream()
+                .map(one -> optional("filter_subjects", one, MAX_NAME_BYTES))
+                .filter(Objects::nonNull)
+                .distinct()
+                .toList();
+        filters.forEach(one ->
+                check(SubjectPatterns.isPattern(one), "filter_subjects", one + " is not a subject such as orders.>"));
+        return filters;
+    }
+
+    private static Definition.Tls tls(ConnectorTls form) {
+        Definition.Tls tls = new Definition.Tls(
+                Objects.requireNonNullElse(form.enabled(), true),
+                PemText.certificates("tls.ca", form.ca()),
+                PemText.certificates("tls.certificate", form.certificate()));
+        check(
+                tls.enabled() || (tls.ca() == null && tls.certificate() == null),
+                "tls.enabled",
+                "certificates need TLS; turn it on or remove them");
+        return tls;
+    }
+
+    private static Definition.Kafka kafka(ConnectorKafka form, ConnectorType type, Definition.Tls tls) {
+        List<String> servers = HostList.KAFKA.hosts(form.bootstrapServers(), tls.enabled());
+        String topic = required("kafka.topic", form.topic(), MAX_NAME_BYTES);
+        check(
+                topic.matches("(?!\\.{1,2}$)[\\w.-]{1,249}"),
+                "kafka.topic",
+                "one topic of up to 249 letters, digits and . _ -");
+        String username = optional("kafka.username", form.username(), MAX_NAME_BYTES);
+        String mechanism = Fields.stripped(form.saslMechanism());
+        if (mechanism != null) {
+            mechanism = mechanism.toUpperCase(Locale.ROOT).replace('_', '-');
+            check(
+                    MECHANISMS.contains(mechanism),
+                    "kafka.sasl_mechanism",
+                    "only " + String.join(", ", MECHANISMS) + " are supported");
+            check(username != null, "kafka.username", "it is required with a sasl_mechanism");
+        } else if (username != null) {
+            mechanism = MECHANISMS.getFirst();
+        }
+        if (type.inbound()) {
+            unused("kafka.key", form.key(), type);
+            unused("kafka.guarantee", form.guarantee(), type);
+            return new Definition.Kafka(servers, topic, mechanism, username, null, null);
+        }
+        return new Definition.Kafka(
+                servers,
+                topic,
+                mechanism,
+                username,
+                key(form.key()),
+                choice(
+                        "kafka.guarantee",
+                        form.guarantee(),
+                        Definition.Guarantee.values(),
+                        Definition.Guarantee.EXACTLY_ONCE));
+    }
+
+    private static String key(String given) {
+        String[] parts = Objects.requireNonNullElse(optional("kafka.key", given, MAX_NAME_BYTES), "subject")
+                .split(" *: *", 2);
+        parts[0] = parts[0].toLowerCase(Locale.ROOT);
+        String key = String.join(":", parts);
+        check(
+                key.matches("subject|original|none|token:[1-9]\\d{0,2}|header:[!-9;-~]+"),
+                "kafka.key",
+                "subject, token:N (from 1), header:Name, original or none");
+        return key;
+    }
+
+    private static Definition.RabbitMq rabbitMq(ConnectorRabbitMq form, ConnectorType type, Definition.Tls tls) {
+        List<String> hosts = HostList.RABBITMQ.hosts(form.hosts(), tls.enabled());
+        String vhost = Objects.requireNonNullElse(optional("rabbitmq.vhost", form.vhost(), MAX_NAME_BYTES), "/");
+        String username = optional("rabbitmq.username", form.username(), MAX_NAME_BYTES);
+        check(
+                username != null || tls.certificate() != null,
+                "rabbitmq.username",
+                "it is required without a client certificate");
+        if (type.inbound()) {
+            unused("rabbitmq.exchange", form.exchange(), type);
+            unused("rabbitmq.routing_key", form.routingKey(), type);
+            return new Definition.RabbitMq(
+                    hosts,
+                    vhost,
+                    username,
+                    required("rabbitmq.queue", form.queue(), MAX_NAME_BYTES),
+                    null,
+                    null,
+                    Objects.requireNonNullElse(form.deduplicate(), false));
+        }
+        unused("rabbitmq.queue", form.queue(), type);
+        unused("rabbitmq.deduplicate", form.deduplicate(), type);
+        return new Definition.RabbitMq(
+                hosts,
+                vhost,
+                username,
+                null,
+                Objects.toString(optional("rabbitmq.exchange", form.exchange(), MAX_NAME_BYTES), ""),
+                optional("rabbitmq.routing_key", form.routingKey(), MAX_NAME_BYTES),
+                false);
+    }
+
+    private static Definition.Webhook webhook(ConnectorWebhookInput form, Definition.Tls tls) {
+        WebhookUrl url = url(form.url());
+        check(url.tls() == tls.enabled(), "tls.enabled", "the scheme of webhook.url decides it");
+        int concurrency = Objects.requireNonNullElse(form.concurrency(), 1);
+        check(
+                concurrency >= 1 && concurrency <= MAX_CONCURRENCY,
+                "webhook.concurrency",
+                "from 1 to " + MAX_CONCURRENCY);
+        return new Definition.Webhook(url.origin(), concurrency);
+    }
+}
