@@ -2,10 +2,11 @@ package io.penstock.connectors.spi;
 
 import io.penstock.connectorapi.Cause;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.net.PemKeyCertOptions;
-import io.vertx.core.net.PemTrustOptions;
+import io.vertx.core.net.impl.KeyStoreHelper;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
@@ -34,10 +35,7 @@ public record PemTls(TrustManagerFactory trust, KeyManagerFactory keys) {
 
     private static TrustManagerFactory readTrust(String ca) {
         try {
-            // Vert.x needs an instance only to read files.
-            KeyStore store = ca == null || ca.isBlank()
-                    ? null
-                    : new PemTrustOptions().addCertValue(Buffer.buffer(ca)).loadKeyStore(null);
+            KeyStore store = ca == null || ca.isBlank() ? null : KeyStoreHelper.loadCA(Stream.of(Buffer.buffer(ca)));
             TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
             factory.init(store);
             return factory;
@@ -49,10 +47,10 @@ public record PemTls(TrustManagerFactory trust, KeyManagerFactory keys) {
 
     private static KeyManagerFactory readKeys(String certificate, String key) {
         try {
-            return new PemKeyCertOptions()
-                    .addCertValue(Buffer.buffer(certificate))
-                    .addKeyValue(Buffer.buffer(key))
-                    .getKeyManagerFactory(null);
+            // Vert.x's public PEM options would need a running Vertx instance.
+            KeyStore store =
+                    KeyStoreHelper.loadKeyCert(List.of(Buffer.buffer(key)), List.of(Buffer.buffer(certificate)));
+            return new KeyStoreHelper(store, KeyStoreHelper.DUMMY_PASSWORD, null).getKeyMgrFactory();
         } catch (Exception e) {
             throw ConnectorException.stall(
                             Cause.TLS,
