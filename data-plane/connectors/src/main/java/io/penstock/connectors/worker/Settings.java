@@ -32,7 +32,7 @@ record Settings(
     private static final String PREFIX = "penstock.connectors.";
     private static final String BROKER_URLS = "penstock.broker.urls";
     private static final int DEFAULT_RUNNERS = 8;
-    private static final int MAX_RUNNERS = 128;
+    private static final int MAX_RUNNERS = 32;
     private static final int DEFAULT_PORT = 8092;
     private static final int MAX_PORT = 65_535;
 

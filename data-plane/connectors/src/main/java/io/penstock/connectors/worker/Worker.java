@@ -11,12 +11,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Sends heartbeats and runs what their answers assign. One thread calls {@link #tick}, which never waits for a call or a runner. */
 final class Worker {
     static final Duration TICK = Duration.ofMillis(200);
+
+    /** A report can reach 10 KiB, and the control plane refuses a body above 1 MiB. */
+    static final int MAX_REPORTS_PER_HEARTBEAT = 64;
 
     private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
 
@@ -34,6 +38,7 @@ final class Worker {
     private Heartbeat sent;
     private Instant sentAt = Instant.MIN;
     private CompletableFuture<Heartbeat.Reply> reply;
+    private int firstReport;
     private String lastFailure;
 
     Worker(String region, int maxRunners, Services services, RunnerProcess.Launcher launcher, Metrics metrics) {
@@ -80,7 +85,7 @@ final class Worker {
 
     private void send(boolean leaving, Instant now) {
         runners.heartbeatSent();
-        sent = new Heartbeat(region, maxRunners, leaving, reports(), testResults(now));
+        sent = new Heartbeat(region, maxRunners, leaving, nextReports(), testResults(now));
         sentAt = now;
         reply = services.heartbeat(sent);
     }
@@ -115,6 +120,18 @@ final class Worker {
         tests.removeIf(
                 test -> test.result(now).filter(sent.testResults()::contains).isPresent());
         answer.tests().forEach(request -> tests.add(new PendingTest(request, services.grant(request), now)));
+    }
+
+    /** Takes the reports in turn when they do not fit into one heartbeat. */
+    private List<Report> nextReports() {
+        List<Report> all = reports();
+        if (all.size() <= MAX_REPORTS_PER_HEARTBEAT) {
+            return all;
+        }
+        firstReport = (firstReport + MAX_REPORTS_PER_HEARTBEAT) % all.size();
+        return IntStream.range(firstReport, firstReport + MAX_REPORTS_PER_HEARTBEAT)
+                .mapToObj(i -> all.get(i % all.size()))
+                .toList();
     }
 
     private List<Report> reports() {

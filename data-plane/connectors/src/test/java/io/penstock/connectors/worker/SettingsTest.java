@@ -31,7 +31,7 @@ class SettingsTest {
         "penstock.connectors.allow, localhost, reach this machine",
         "penstock.connectors.allow, 0.0.0.0/0, reach this machine",
         "penstock.connectors.deny, kafka.test, no network",
-        "penstock.connectors.max-runners, 129, from 1 to 128",
+        "penstock.connectors.max-runners, 33, from 1 to 32",
         "penstock.connectors.grant-secret, c2hvcnQ=, 32 bytes",
         "penstock.account-service.url, http://accounts.test, production",
         "penstock.control-plane.url, control.test, https://host:port",

@@ -136,6 +136,14 @@ class WorkerTest {
     }
 
     @Test
+    void spreadsManyReportsOverSeveralHeartbeats() {
+        IntStream.rangeClosed(0, Worker.MAX_REPORTS_PER_HEARTBEAT).forEach(i -> assign("c" + i, "a", 1));
+        pass(11);
+        assertThat(heartbeats.getLast().reports()).hasSize(Worker.MAX_REPORTS_PER_HEARTBEAT);
+        assertThat(heartbeats).flatMap(Heartbeat::reports).map(Report::id).containsAll(assigned.keySet());
+    }
+
+    @Test
     void answersEveryTestOnceAndBoundsTheExtraRunners() {
         assign("a0", "a", 1);
         assign("b0", "b", 1);
