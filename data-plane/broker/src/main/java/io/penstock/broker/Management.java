@@ -11,6 +11,9 @@ public final class Management {
     /** Prefix of the queue groups of live tails. They get messages, but no consumer delivers because of them. */
     public static final String TAIL_QUEUE_PREFIX = "_penstock_tail_";
 
+    /** A management connection of this name carries schema bundles. The account's payload limit does not apply to it. */
+    public static final String SCHEMAS_CONNECTION = "penstock-schemas";
+
     /** Most management connections of one account on one node. */
     public static final int MAX_CONNECTIONS = 32;
 

@@ -92,6 +92,7 @@ public final class JetStream implements AutoCloseable {
                 join != null,
                 loops.pool(),
                 loops.remote(),
+                loops.schemas(),
                 () -> new JsApi(options, sessions));
         this.storage = new NodeStorage(options, hosts);
         this.copies = join == null ? CopyThrottle.unlimited() : new CopyThrottle(join::copyRate);

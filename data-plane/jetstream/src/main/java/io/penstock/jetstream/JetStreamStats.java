@@ -2,6 +2,7 @@ package io.penstock.jetstream;
 
 import io.penstock.protocol.jetstream.ConsumerInfo;
 import io.penstock.protocol.jetstream.ConsumerStatus;
+import io.penstock.protocol.jetstream.SchemaStatus;
 import io.penstock.protocol.jetstream.SourceStatus;
 import io.penstock.protocol.jetstream.StreamInfo;
 import java.util.List;
@@ -61,7 +62,11 @@ public record JetStreamStats(
      * @param consumers durable ones, as many as metrics have room for
      */
     public record Activity(
-            long discarded, long refusedWithoutReply, List<SourceStatus> sources, List<ConsumerActivity> consumers) {}
+            long discarded,
+            long refusedWithoutReply,
+            SchemaStatus schemas,
+            List<SourceStatus> sources,
+            List<ConsumerActivity> consumers) {}
 
     /** @param undelivered -1 when counting them would take long */
     public record ConsumerActivity(ConsumerStatus status, long undelivered, int ackPending) {}

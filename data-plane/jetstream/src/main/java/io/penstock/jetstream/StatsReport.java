@@ -162,6 +162,9 @@ final class StatsReport {
                     ? new JetStreamStats.Activity(
                             stream.discardedMessages(),
                             stream.refusedWithoutReply(),
+                            stream.schemaGate() == null
+                                    ? null
+                                    : stream.schemaGate().status(),
                             SourceViews.statuses(stream),
                             activities)
                     : null;

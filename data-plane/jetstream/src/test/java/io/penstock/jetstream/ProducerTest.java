@@ -111,7 +111,9 @@ class ProducerTest {
         nodes.ofLastRelease.add("n3");
         assertThat(error(TestingNode.json(nodes.request(SECOND, "S", "x", headers("a", 1, 0)))))
                 .isEqualTo(19008);
+        assertThat(nodes.api("STREAM.STATUS.S", "").has("producer_headers")).isFalse();
         nodes.ofLastRelease.clear();
+        assertThat(nodes.api("STREAM.STATUS.S", "").has("producer_headers")).isTrue();
 
         nodes.move("S", TestingNodes.OTHER);
         int sent = 0;

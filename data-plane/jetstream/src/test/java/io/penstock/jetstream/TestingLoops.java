@@ -26,6 +26,9 @@ final class TestingLoops {
     /** Runs requests to the object store. A test replaces it to delay them. */
     Executor remote;
 
+    /** How long each slice of schema work waits for its thread. */
+    long schemaDelayNanos;
+
     /** The loop whose task runs; null in the test's own code. */
     private Loop running;
 
@@ -53,7 +56,16 @@ final class TestingLoops {
                 clustered,
                 base,
                 task -> remote.execute(task),
+                this::runSchemaWork,
                 () -> new JsApi(options, sessions));
+    }
+
+    private void runSchemaWork(Runnable task) {
+        if (schemaDelayNanos == 0) {
+            base.execute(task);
+        } else {
+            var _ = base.schedule(schemaDelayNanos, task);
+        }
     }
 
     /** A loop runs nothing for so long, as if one task took that time. The control loop has index 0. */

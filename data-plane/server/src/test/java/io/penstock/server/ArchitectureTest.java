@@ -23,10 +23,11 @@ class ArchitectureTest {
     private static final Map<String, Set<String>> USES = Map.of(
             "protocol", Set.of(),
             "claims", Set.of("protocol"),
+            "schema", Set.of("protocol"),
             "storage", Set.of("protocol"),
             "consensus", Set.of("protocol", "storage"),
             "broker", Set.of("protocol", "claims"),
-            "jetstream", Set.of("protocol", "claims", "storage", "consensus", "broker"),
+            "jetstream", Set.of("protocol", "claims", "storage", "consensus", "broker", "schema"),
             "server", Set.of("protocol", "claims", "storage", "consensus", "broker", "jetstream"));
 
     /** Top first: a package uses only those after it. */

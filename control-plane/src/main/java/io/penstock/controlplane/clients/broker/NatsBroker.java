@@ -41,6 +41,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jboss.logging.Logger;
 
 /**
@@ -64,6 +65,14 @@ public class NatsBroker implements Broker {
 
     private static final int NOBODY_ATTEMPTS = 10;
     private static final Duration NOBODY_GAP = Duration.ofMillis(200);
+
+    private static final String CONNECTION = "penstock-control-plane";
+
+    /** The broker exempts a management connection of this name from the account's payload limit. */
+    private static final String SCHEMAS_CONNECTION = "penstock-schemas";
+
+    private static final Pattern SET_SCHEMAS =
+            Pattern.compile("\\$JS\\.(region-[^.]+\\.)?API\\.STREAM\\.SCHEMAS\\.SET\\.[^.]+");
 
     private final AccountService accountService;
     private final Ids ids;
@@ -98,7 +107,7 @@ public class NatsBroker implements Broker {
         this.firstSync = firstSync;
         this.pool = new ConnectionPool(
                 this::credential,
-                (account, credential) -> connect(account, credential, new Options.Builder()),
+                (account, credential) -> connect(account, credential, CONNECTION, new Options.Builder()),
                 threads,
                 clock);
     }
@@ -122,6 +131,9 @@ public class NatsBroker implements Broker {
         headers.forEach((name, value) -> values.put(name, List.of(value)));
         Headers sent = new Utf8Headers(values);
         long size = payload.length + (sent.isEmpty() ? 0L : sent.serializedLength());
+        if (SET_SCHEMAS.matcher(subject).matches() && size > withConnection(accountId, Connection::getMaxPayload)) {
+            return sendLargeBundle(accountId, subject, sent, payload);
+        }
         for (int attempt = 1; ; attempt++) {
             try (SharedConnection shared = connectionFor(accountId, size)) {
                 Optional<Reply> reply = ask(shared.connection(), subject, sent, payload);
@@ -140,6 +152,19 @@ public class NatsBroker implements Broker {
         }
     }
 
+    private Reply sendLargeBundle(String accountId, String subject, Headers headers, byte[] payload) {
+        Connection connection = connect(accountId, credential(accountId), SCHEMAS_CONNECTION, new Options.Builder());
+        try {
+            return ask(connection, subject, headers, payload).orElseThrow(NatsBroker::lost);
+        } finally {
+            try {
+                connection.close();
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
     /** Management connections that are kept for accounts. */
     long openConnections() {
         return pool.size();
@@ -155,7 +180,10 @@ public class NatsBroker implements Broker {
     /** A connection of its own for what the tenant's clients send, with {@link RawHeaders}. The caller closes it within ten minutes. */
     Connection connectApart(String accountId) {
         return connect(
-                accountId, credential(accountId), new Options.Builder().dataPortType(RawHeadersPort.class.getName()));
+                accountId,
+                credential(accountId),
+                CONNECTION,
+                new Options.Builder().dataPortType(RawHeadersPort.class.getName()));
     }
 
     @Override
@@ -320,7 +348,8 @@ public class NatsBroker implements Broker {
                 .header("Retry-After", "1");
     }
 
-    private Connection connect(String accountId, ManagementCredential credential, Options.Builder builder) {
+    private Connection connect(
+            String accountId, ManagementCredential credential, String name, Options.Builder builder) {
         List<String> urls = addresses.of(accountId);
         Options options = tls.nats(builder, urls)
                 .noRandomize()
@@ -333,7 +362,7 @@ public class NatsBroker implements Broker {
                 .bufferSize(BUFFER_BYTES)
                 .authHandler(Nats.staticCredentials(
                         credential.jwt().toCharArray(), credential.seed().toCharArray()))
-                .connectionName("penstock-control-plane")
+                .connectionName(name)
                 .connectionTimeout(CONNECT)
                 .pingInterval(PING_INTERVAL)
                 .maxPingsOut(PINGS_UNANSWERED)

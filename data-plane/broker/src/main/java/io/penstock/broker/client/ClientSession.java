@@ -365,8 +365,11 @@ public final class ClientSession implements ProtocolSink {
         if (bound == null || stage != Stage.CONNECTED) {
             return;
         }
+        boolean carriesSchemas = identity.management() && Management.SCHEMAS_CONNECTION.equals(request.name());
         long payload = UserLimits.lowest(
-                UserLimits.lowest(limits.maxPayload(), bound.limits().maxPayload()),
+                UserLimits.lowest(
+                        limits.maxPayload(),
+                        carriesSchemas ? -1 : bound.limits().maxPayload()),
                 context.options().maxPayload());
         int serverSubscriptions = context.options().maxSubscriptions();
         long ofAccount = identity.management()

@@ -126,6 +126,30 @@ class ManagementConnectionTest {
     }
 
     @Test
+    void exceedsTheAccountsPayloadLimitOnlyOnTheConnectionForSchemas() throws Exception {
+        admitted(tenant(one));
+        in(one).updateLimits(new io.penstock.broker.AccountLimits(-1, -1, -1, 4));
+        TestingWire schemas = namedForSchemas(user(user, account, managementKey, UserLimits.SCOPED));
+        List<TestingWire> others =
+                List.of(admitted(management(one)), namedForSchemas(user(user, account, null, UserLimits.UNLIMITED)));
+        for (TestingWire other : others) {
+            other.publish("a", "", "12345");
+            assertThat(other.next()).contains("Maximum Payload");
+        }
+        schemas.send("SUB a 1");
+        schemas.flush();
+        schemas.publish("a", "", "12345");
+        assertThat(schemas.message().payload()).isEqualTo("12345");
+    }
+
+    private TestingWire namedForSchemas(String jwt) throws Exception {
+        TestingWire wire = kept(TestingWire.open(one.port()));
+        wire.send("CONNECT {\"verbose\":false,\"name\":\"" + Management.SCHEMAS_CONNECTION + "\","
+                + TestingOperator.login(jwt, user, wire.nonce()) + "}");
+        return admitted(wire);
+    }
+
+    @Test
     void isNotMetered() throws Exception {
         TestingWire control = admitted(management(one));
         TestingWire tenant = admitted(tenant(one));

@@ -2,6 +2,7 @@ package io.penstock.jetstream.account;
 
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.jetstream.loop.SchemaThreads;
 import io.penstock.protocol.jetstream.StorageType;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -20,6 +21,7 @@ public final class Account {
     private final StreamDirectory directory = new StreamDirectory();
     private final StorageLedger ledger = new StorageLedger();
     private final PublishWindow window = new PublishWindow(PublishWindow.ACCOUNT_BYTES);
+    private final SchemaThreads.Lane schemaLane = new SchemaThreads.Lane();
     private final MemoryLedger.Share memory;
     private final BatchRoom batches;
     private final AtomicLong apiTotal = new AtomicLong();
@@ -73,6 +75,10 @@ public final class Account {
     /** What waits to be stored in the streams led here. */
     public PublishWindow window() {
         return window;
+    }
+
+    SchemaThreads.Lane schemaLane() {
+        return schemaLane;
     }
 
     /** Open batches in streams led here. */

@@ -5,6 +5,7 @@ import io.penstock.broker.internal.InternalClient.Outcome;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.jetstream.loop.LoopContext;
+import io.penstock.jetstream.loop.SchemaThreads;
 import io.penstock.protocol.jetstream.ApiError;
 import java.util.function.BooleanSupplier;
 
@@ -67,6 +68,11 @@ public final class AccountContext {
     /** Calls {@code step} once a turn until it answers false; see {@link FairScheduler}. A step takes about 1 ms. */
     public void inSlices(BooleanSupplier step) {
         loop.scheduler().add(name(), step);
+    }
+
+    /** Runs a job on a schema thread. The jobs of one account never run at the same time. */
+    public void onSchemaThread(SchemaThreads.Job job) {
+        loop.schemaThreads().submit(shared.schemaLane(), job);
     }
 
     /** Why the account may not take so much more of the node's memory; null when it may. */

@@ -10,6 +10,7 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.SchemaStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -247,6 +248,16 @@ public final class Advisories {
         send(
                 subject,
                 event("stream_batch_abandoned", stream).put("batch", batch).put("reason", reason));
+    }
+
+    /** A published message did not pass its schema. */
+    public void schemaViolation(String stream, SchemaStatus.Violation violation) {
+        String subject = subject(STREAM + "SCHEMA_VIOLATION", stream);
+        if (!unheard(subject)) {
+            ObjectNode node =
+                    event("io.penstock.jetstream.advisory.v1.schema_violation").put("stream", stream);
+            send(subject, node.setAll(JetStreamJson.tree(violation)));
+        }
     }
 
     public void limitReached(int dropped) {

@@ -18,6 +18,7 @@ import io.penstock.jetstream.api.stream.DirectGet;
 import io.penstock.jetstream.api.stream.LeaderRequests;
 import io.penstock.jetstream.api.stream.MessageRequests;
 import io.penstock.jetstream.api.stream.PurgeRequests;
+import io.penstock.jetstream.api.stream.SchemaRequests;
 import io.penstock.jetstream.api.stream.StatusRequests;
 import io.penstock.jetstream.api.stream.StreamRequests;
 import io.penstock.jetstream.api.stream.SubjectPages;
@@ -166,11 +167,13 @@ public final class JsApi implements ApiHandler {
     }
 
     private void stream(ApiCall call, String[] tokens, String verb, String name) throws InvalidJsonException {
-        if (verb.equals("MSG") && tokens.length == 6) {
+        if ((verb.equals("MSG") || verb.equals("SCHEMAS")) && tokens.length == 6) {
             String target = Subjects.toUtf8(tokens[5]);
-            switch (tokens[4]) {
-                case "GET" -> messages.get(call, target);
-                case "DELETE" -> messages.delete(call, target);
+            switch (verb + "." + tokens[4]) {
+                case "MSG.GET" -> messages.get(call, target);
+                case "MSG.DELETE" -> messages.delete(call, target);
+                case "SCHEMAS.GET" -> SchemaRequests.get(call, target);
+                case "SCHEMAS.SET" -> SchemaRequests.set(call, target);
                 default -> throw new UnknownRequestException();
             }
             return;

@@ -6,17 +6,20 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.state.FeatureState;
 import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
+import io.penstock.jetstream.state.schema.StoredSchemas;
 import io.penstock.jetstream.state.source.SourcePosition;
+import io.penstock.jetstream.stream.schema.BundleChecker;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StreamStateInfo;
 import java.util.Base64;
 import java.util.List;
 
 /**
- * The positions of sources and the times of schedules, in a field of {@code state.json} that other servers ignore. Without
- * it a restore takes both from the headers of the messages that are left.
+ * Source positions, schedule times and schemas, in a field of {@code state.json} that other servers ignore. Without
+ * it a restore takes the first two from the headers of the messages that are left.
  */
 final class FeatureEntry {
     private static final String FIELD = "penstock";
@@ -24,16 +27,20 @@ final class FeatureEntry {
 
     private final List<SourcePosition> positions;
     private final ScheduleIndex schedules;
+    private final long schemaGeneration;
+    private final byte[] bundle;
 
     /** Freezes the state of now. */
-    FeatureEntry(FeatureState state) {
+    FeatureEntry(FeatureState state, StoredSchemas schemas) {
+        this.schemaGeneration = schemas.generation();
+        this.bundle = schemas.bundle();
         this.positions = state.positions().all();
         this.schedules = state.schedules().copy();
     }
 
     /** The body of {@code state.json}. Any thread. */
     byte[] addedTo(StreamStateInfo info) {
-        if (positions.isEmpty() && schedules.isEmpty()) {
+        if (positions.isEmpty() && schedules.isEmpty() && schemaGeneration == 0) {
             return JetStreamJson.write(info);
         }
         ObjectNode state = JetStreamJson.tree(info);
@@ -43,12 +50,33 @@ final class FeatureEntry {
         ByteWriter times = new ByteWriter(1024);
         schedules.encode(times);
         own.put("schedules", Base64.getEncoder().encodeToString(times.toBytes()));
+        if (schemaGeneration > 0) {
+            ObjectNode schemas = own.putObject("schemas").put("generation", schemaGeneration);
+            if (bundle.length > 0) {
+                schemas.set("bundle", JetStreamJson.readOwn(bundle, JsonNode.class));
+            }
+        }
         return JetStreamJson.write(state);
+    }
+
+    private static void restoreSchemas(JsonNode schemas, RestoredStream into) throws ArchiveException {
+        long generation = Archive.number(schemas, "generation");
+        if (generation == 0) {
+            throw new ArchiveException(ArchiveEntry.STATE + ": the schemas have no generation");
+        }
+        try {
+            into.schemas(generation, BundleChecker.normalise(schemas.path("bundle")));
+        } catch (JsException e) {
+            throw new ArchiveException(ArchiveEntry.STATE + ": " + e.error().description());
+        }
     }
 
     /** Hands over what {@code state.json} states, once the stream has all its messages. */
     static void restore(JsonNode state, RestoredStream into) throws ArchiveException {
         JsonNode own = state.path(FIELD);
+        if (own.has("schemas")) {
+            restoreSchemas(own.get("schemas"), into);
+        }
         for (JsonNode source : own.path("sources")) {
             String identity = source.path("identity").asText();
             if (identity.length() > MAX_IDENTITY_CHARS || !identity.chars().allMatch(c -> c > ' ' && c <= '~')) {

@@ -14,6 +14,7 @@ import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.StreamSet;
+import io.penstock.jetstream.stream.schema.SchemaChange;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -186,6 +187,9 @@ final class RestoreRun {
         RestoredStream rest =
                 new RestoredStream(account.name(), config, control.loop().now());
         archive.verify(config, rest, terms.rules(), terms.consumers(), RestoreRun::size);
+        if (rest.hasSchemas() && !terms.schemas()) {
+            throw new RefusedException(SchemaChange.notUpgraded());
+        }
         byte[] end = archive.end(rest, config);
         if (end.length > MOST_END) {
             throw new ArchiveException(

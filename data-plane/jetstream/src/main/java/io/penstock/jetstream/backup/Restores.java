@@ -42,8 +42,10 @@ public final class Restores {
      * @param consumers most consumers, 0 for any number
      * @param mostBytes most bytes of the archive, -1 for any number
      * @param spills whether the stream archives, so that the backup may be larger than the disk
+     * @param schemas whether every node knows schemas
      */
-    public record Terms(UnaryOperator<ConsumerConfig> rules, int consumers, long mostBytes, boolean spills) {}
+    public record Terms(
+            UnaryOperator<ConsumerConfig> rules, int consumers, long mostBytes, boolean spills, boolean schemas) {}
 
     /**
      * A request for a restore.

@@ -61,7 +61,7 @@ public final class Snapshots {
         int consumers = request.noConsumers() ? 0 : machine.consumers().size();
         StreamStateInfo state = show.apply(frozen, consumers);
         Stream<ArchiveEntry> head = Stream.concat(
-                Stream.of(new FeatureEntry(machine.features()))
+                Stream.of(new FeatureEntry(machine.features(), machine.schemas()))
                         .map(features -> new ArchiveEntry(ArchiveEntry.STATE, now, 0, 0, features.addedTo(state))),
                 request.noConsumers() ? Stream.empty() : consumers(stream, now));
         StreamStateInfo shown = show.apply(frozen, machine.consumers().size());

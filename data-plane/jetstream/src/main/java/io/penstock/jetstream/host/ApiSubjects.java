@@ -11,6 +11,7 @@ public final class ApiSubjects {
     /** Requests whose stream stands one token later. */
     private static final List<String> DEEPER = List.of(
             "STREAM.MSG.",
+            "STREAM.SCHEMAS.",
             "STREAM.PEER.",
             "STREAM.LEADER.",
             "CONSUMER.DURABLE.",
@@ -41,6 +42,7 @@ public final class ApiSubjects {
             "STREAM.LIST",
             "STREAM.NAMES",
             "STREAM.MSG.GET.",
+            "STREAM.SCHEMAS.GET.",
             "CONSUMER.INFO.",
             "CONSUMER.LIST.",
             "CONSUMER.NAMES.");

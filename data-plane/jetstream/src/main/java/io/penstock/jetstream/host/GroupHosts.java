@@ -11,6 +11,7 @@ import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.loop.RemoteLanes;
+import io.penstock.jetstream.loop.SchemaThreads;
 import io.penstock.jetstream.quota.Count;
 import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.jetstream.repair.RepairCounts;
@@ -48,6 +49,7 @@ public final class GroupHosts {
      * @param loops the control loop, then the group loops; they share one steady clock
      * @param pool runs work that waits for the disk
      * @param remote runs work that waits for the object store
+     * @param schemas compiles and checks schemas
      * @param api makes the handler of one loop
      */
     public GroupHosts(
@@ -57,15 +59,19 @@ public final class GroupHosts {
             boolean clustered,
             Executor pool,
             Executor remote,
+            Executor schemas,
             Supplier<ApiHandler> api) {
         this.accounts = new Accounts(options);
         this.groups = new GroupRegistry(options.serverName(), new SoloGroups(clustered ? () -> {} : this::serveAlone));
         this.census = new LoopCensus(this);
         RemoteLanes lanes = new RemoteLanes(remote);
+        SchemaThreads checks = new SchemaThreads(schemas, loops.getFirst()::steady);
         for (GroupLoop loop : loops) {
             Random own = new Random(random.nextLong());
             hosts.add(new GroupHost(
-                    this, new LoopContext(hosts.size(), loop, options, own, clustered, pool, lanes), api.get()));
+                    this,
+                    new LoopContext(hosts.size(), loop, options, own, clustered, pool, lanes, checks),
+                    api.get()));
         }
     }
 

@@ -21,6 +21,7 @@ public final class LoopContext {
     private final boolean clustered;
     private final Executor pool;
     private final RemoteLanes remote;
+    private final SchemaThreads schemaThreads;
     private final FairScheduler scheduler;
     private final List<Runnable> turnEnds = new ArrayList<>();
     private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
@@ -39,7 +40,8 @@ public final class LoopContext {
             Random random,
             boolean clustered,
             Executor pool,
-            RemoteLanes remote) {
+            RemoteLanes remote,
+            SchemaThreads schemaThreads) {
         this.index = index;
         this.loop = loop;
         this.options = options;
@@ -47,6 +49,7 @@ public final class LoopContext {
         this.clustered = clustered;
         this.pool = pool;
         this.remote = remote;
+        this.schemaThreads = schemaThreads;
         this.scheduler = new FairScheduler(loop);
     }
 
@@ -126,6 +129,10 @@ public final class LoopContext {
                 loop.execute(() -> done.accept(null, e));
             }
         });
+    }
+
+    public SchemaThreads schemaThreads() {
+        return schemaThreads;
     }
 
     public FairScheduler scheduler() {

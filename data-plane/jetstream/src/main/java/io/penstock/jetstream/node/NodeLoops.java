@@ -2,6 +2,7 @@ package io.penstock.jetstream.node;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.ThreadedGroupLoop;
+import io.penstock.jetstream.loop.SchemaThreads;
 import io.penstock.protocol.metrics.LatencyRecorder;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -26,6 +27,11 @@ public final class NodeLoops implements AutoCloseable {
     private final ExecutorService remote = Executors.newCachedThreadPool(
             Thread.ofPlatform().name("jetstream-archive-", 1).daemon().factory());
 
+    /** Its threads start with the first schema. */
+    private final ExecutorService schemas = Executors.newFixedThreadPool(
+            SchemaThreads.THREADS,
+            Thread.ofPlatform().name("jetstream-schema-", 1).daemon().factory());
+
     /** @param groupLoops how many there are beside the control loop */
     public NodeLoops(int groupLoops, LatencyRecorder turns) {
         for (int i = 0; i <= groupLoops; i++) {
@@ -47,6 +53,11 @@ public final class NodeLoops implements AutoCloseable {
         return untilStopped(remote);
     }
 
+    /** Compiles and checks schemas. */
+    public Executor schemas() {
+        return untilStopped(schemas);
+    }
+
     private static Executor untilStopped(Executor executor) {
         return task -> {
             try {
@@ -62,6 +73,7 @@ public final class NodeLoops implements AutoCloseable {
         // An interrupt would close the file that a task is reading.
         pool.shutdown();
         remote.shutdown();
+        schemas.shutdown();
         loops.forEach(ThreadedGroupLoop::close);
     }
 }

@@ -86,6 +86,11 @@ public final class RecordApplier {
     private static void run(RecordType type, StreamMachine stream, long now, ByteReader in) {
         switch (type) {
             case CONSUMER_OPS -> stream.consumerOps(in, now);
+            case SCHEMAS -> {
+                stream.schemas().apply(in);
+                stream.messages().touched();
+                stream.listener().schemasChanged();
+            }
             case CLEANUP -> stream.cleanUp(now);
             case IMPORT -> StreamCopy.takeMessages(stream, in);
             case IMPORT_END -> StreamCopy.takeRest(stream, in);

@@ -75,7 +75,9 @@ public enum RecordType {
     /** Stores a message unless its producer sequence was stored before. Body: producer sequence, then as {@link #PUBLISH_V2}. */
     PUBLISH_ONCE(40),
     /** Changes the map of archived objects. Needs cluster version 5. Body: see {@code ArchiveRecord}. */
-    ARCHIVE(41);
+    ARCHIVE(41),
+    /** Replaces the stream's schemas. Needs cluster version 6. Body: expected generation, generation, bundle. */
+    SCHEMAS(42);
 
     private static final RecordType[] BY_CODE = new RecordType[64];
 

@@ -91,6 +91,14 @@ public final class RestoredStream {
         }
     }
 
+    public void schemas(long generation, byte[] bundle) {
+        scratch.schemas().set(generation, bundle);
+    }
+
+    public boolean hasSchemas() {
+        return scratch.schemas().exists();
+    }
+
     /** The body of the record that makes the stream whole, once its messages are there. */
     public byte[] end(StreamConfig config, long firstSequence, long lastSequence, long lastTimestampNanos) {
         scratch.configure(config);

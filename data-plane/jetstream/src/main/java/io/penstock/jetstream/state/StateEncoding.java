@@ -2,6 +2,7 @@ package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.consumer.ConsumerTable;
 import io.penstock.jetstream.state.index.DedupeWindow;
+import io.penstock.jetstream.state.schema.StoredSchemas;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.function.Consumer;
@@ -16,7 +17,12 @@ import java.util.function.Consumer;
  * The last two are left out while they are empty, and releases that do not know them stop reading before them. Of a stream
  * whose messages are not kept, only the consumers are written.
  */
-record StateEncoding(StreamMessages messages, ConsumerTable consumers, DedupeWindow dedupe, Retention retention) {
+record StateEncoding(
+        StreamMessages messages,
+        ConsumerTable consumers,
+        DedupeWindow dedupe,
+        Retention retention,
+        StoredSchemas schemas) {
     /** The checkpoints of the first release: without generation and version. */
     static final int FIRST_FORMAT = 1;
 
@@ -28,17 +34,24 @@ record StateEncoding(StreamMessages messages, ConsumerTable consumers, DedupeWin
     /** As {@link #FEATURE_FORMAT}, with the archive's map before the features. */
     private static final int ARCHIVE_FORMAT = 4;
 
+    /** The stream's schemas, then the number of an earlier format and what that format has behind the checksum. */
+    private static final int SCHEMAS_FORMAT = 5;
+
     static int readFormat(long stream, ByteReader in) {
         int format = in.u8();
-        if (format < FIRST_FORMAT || format > ARCHIVE_FORMAT) {
+        if (format < FIRST_FORMAT || format > SCHEMAS_FORMAT) {
             throw new IllegalStateException("checkpoint of stream " + stream + " has format " + format
-                    + ", this version reads format " + ARCHIVE_FORMAT + "; start the version that wrote it");
+                    + ", this version reads format " + SCHEMAS_FORMAT + "; start the version that wrote it");
         }
         return format;
     }
 
     /** The oldest format that holds the present state. */
     int checkpointFormat(boolean withMessages) {
+        return schemas.exists() ? SCHEMAS_FORMAT : formatWithoutSchemas(withMessages);
+    }
+
+    private int formatWithoutSchemas(boolean withMessages) {
         if (messages.archive().exists()) {
             return ARCHIVE_FORMAT;
         }
@@ -46,6 +59,10 @@ record StateEncoding(StreamMessages messages, ConsumerTable consumers, DedupeWin
     }
 
     Consumer<ByteWriter> freezeCheckpoint(int format, boolean withMessages) {
+        if (format == SCHEMAS_FORMAT) {
+            int inner = formatWithoutSchemas(withMessages);
+            return schemas.freeze().andThen(out -> out.u8(inner)).andThen(freezeCheckpoint(inner, withMessages));
+        }
         Consumer<ByteWriter> frozen = freeze(withMessages);
         if (format >= FEATURE_FORMAT) {
             frozen = messages.features().freeze().andThen(frozen);
@@ -54,6 +71,11 @@ record StateEncoding(StreamMessages messages, ConsumerTable consumers, DedupeWin
     }
 
     void decodeCheckpoint(int format, ByteReader in, boolean withMessages) {
+        if (format == SCHEMAS_FORMAT) {
+            schemas.decode(in);
+            decodeCheckpoint(in.u8(), in, withMessages);
+            return;
+        }
         if (format >= ARCHIVE_FORMAT) {
             messages.archive().decode(in);
         }

@@ -15,7 +15,7 @@ import io.penstock.storage.StreamStore;
  * <pre>
  *   first sequence | last sequence | last time | ranges | (from, length)* missing between first and last
  *   | configuration, consumers, message ids and ends of life | whether limits may be exceeded, absent for no
- *   | the {@link FeatureState}, absent while it is empty
+ *   | the {@link FeatureState}, absent while it is empty and last | the schemas, absent if never set
  * </pre>
  */
 public final class StreamCopy {
@@ -49,12 +49,19 @@ public final class StreamCopy {
             from = firstMissing(stream.store(), end);
         }
         out.varint(count).raw(ranges).block(stream.encodeWhole());
-        return stream.features().isEmpty() ? out.toBytes() : withFeatures(out.bool(false), stream);
+        return hasFeatures(stream) ? withFeatures(out.bool(false), stream) : out.toBytes();
+    }
+
+    private static boolean hasFeatures(StreamMachine stream) {
+        return !stream.features().isEmpty() || stream.schemas().exists();
     }
 
     static byte[] withFeatures(ByteWriter out, StreamMachine stream) {
-        if (!stream.features().isEmpty()) {
+        if (hasFeatures(stream)) {
             stream.features().freeze().accept(out);
+        }
+        if (stream.schemas().exists()) {
+            stream.schemas().freeze().accept(out);
         }
         return out.toBytes();
     }
@@ -110,6 +117,9 @@ public final class StreamCopy {
         boolean mayExceedLimits = in.hasMore() && in.bool();
         if (in.hasMore()) {
             stream.features().decode(in);
+        }
+        if (in.hasMore()) {
+            stream.schemas().decode(in);
         }
         stream.adopt(new ByteReader(whole));
         if (mayExceedLimits) {

@@ -34,6 +34,9 @@ public interface StreamEvents {
     /** The archived share of the stream may have changed. */
     default void archiveChanged() {}
 
+    /** The stream's schemas changed. */
+    default void schemasChanged() {}
+
     /** A consumer came into being, and its start is known. */
     default void consumerAdded(ConsumerState state) {}
 

@@ -8,6 +8,7 @@ import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.jetstream.state.index.LostSequences;
 import io.penstock.jetstream.state.index.SequenceBitmap;
+import io.penstock.jetstream.state.schema.StoredSchemas;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
@@ -64,6 +65,7 @@ public final class StreamMachine implements Checkpointed {
     private final boolean replicated;
 
     private final DedupeWindow dedupe = new DedupeWindow();
+    private final StoredSchemas schemas = new StoredSchemas();
     private final ConsumerTable consumers;
     private final StartSearches searches;
     private final StreamMessages messages;
@@ -100,7 +102,7 @@ public final class StreamMachine implements Checkpointed {
         this.retention = new Retention(messages, consumers, searches);
         this.intake = new MessageIntake(messages, dedupe, retention);
         this.consumerRecords = new StreamConsumers(messages, consumers, searches, retention);
-        this.encoding = new StateEncoding(messages, consumers, dedupe, retention);
+        this.encoding = new StateEncoding(messages, consumers, dedupe, retention, schemas);
         configure(config);
         if (config.firstSeq() > 1 && store.state().lastSequence() == 0) {
             store.skip(config.firstSeq() - 1, created);
@@ -214,6 +216,10 @@ public final class StreamMachine implements Checkpointed {
     /** The mirror or the sources, by key. */
     public Map<String, Source> sources() {
         return messages.sources();
+    }
+
+    public StoredSchemas schemas() {
+        return schemas;
     }
 
     public ArchiveMap archive() {
@@ -451,7 +457,7 @@ public final class StreamMachine implements Checkpointed {
         sum = (sum * 31 + state.bytes()) * 31 + state.firstSequence();
         sum = (sum * 31 + state.lastSequence()) * 31 + state.subjects();
         sum = (sum * 31 + version()) * 31 + phase().code();
-        return consumers.digest(features().digest(archive().digest(sum)));
+        return consumers.digest(features().digest(archive().digest(schemas.digest(sum))));
     }
 
     /** A number that two equal states share: state, messages and consumers. */
@@ -512,6 +518,7 @@ public final class StreamMachine implements Checkpointed {
                 + messages.expiry().memoryBytes()
                 + lost().memoryBytes()
                 + archive().memoryBytes()
+                + schemas.bundle().length
                 + features().memoryBytes();
         long ofConsumers =
                 consumers.memoryBytes() + (long) consumers.size() * ENCODED_CONSUMER_BYTES + searches.memoryBytes();

@@ -147,7 +147,7 @@ public final class GroupStreams {
         }
         // A publish that waits for quota has not been proposed yet.
         Countdown published = new Countdown(() -> settle(SETTLINGS, then));
-        led().stream().filter(stream -> stream.waiting() > 0).forEach(stream -> stream.afterPending(published.part()));
+        led().stream().filter(stream -> stream.waiting() > 0).forEach(stream -> stream.settle(published.part()));
         published.start();
     }
 

@@ -15,6 +15,7 @@ import io.penstock.jetstream.state.counter.Counter;
 import io.penstock.jetstream.state.header.BatchPart;
 import io.penstock.jetstream.state.header.LegacyHeaders;
 import io.penstock.jetstream.state.header.ProducerPart;
+import io.penstock.jetstream.stream.schema.GatedPublish;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
@@ -26,7 +27,7 @@ import java.util.function.Consumer;
  * A message on its way into a stream: the record of the log, made once on the publisher's event loop, and whom to
  * answer.
  */
-public final class PublishCommand implements Incoming, StreamQuota.Claim {
+public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedPublish {
 
     private final StreamWriter stream;
 
@@ -58,6 +59,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
     private boolean met;
 
     private boolean early;
+    private boolean gated;
 
     /** Null unless the message is traced. */
     private final StreamTrace trace;
@@ -158,6 +160,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
                         == ProducerSequences.Verdict.STORED_BEFORE;
     }
 
+    @Override
     public void refuse(ApiError error) {
         refusal = error;
     }
@@ -194,6 +197,20 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
         return first;
     }
 
+    /** Whether it has yet to pass the schema gate; true at most once. */
+    boolean entersGate() {
+        boolean first = !gated && verdict == StreamQuota.Verdict.OPEN;
+        gated = true;
+        return first;
+    }
+
+    @Override
+    public boolean isBatchControl() {
+        return fast != null
+                ? fast.operation() == FastBatchPart.Operation.END || fast.operation() == FastBatchPart.Operation.PING
+                : batch != null && batch.commit() == BatchPart.Commit.END_OF_BATCH;
+    }
+
     /** It came before the group the stream moves to can have heard any. */
     void cameEarly() {
         early = true;
@@ -222,7 +239,8 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
     }
 
     /** Whether it must be checked and traced, but not stored. */
-    boolean isOnlyTraced() {
+    @Override
+    public boolean isOnlyTraced() {
         return trace != null && trace.isOnly();
     }
 
@@ -319,11 +337,13 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
         return growth;
     }
 
-    long arrival() {
+    @Override
+    public long arrival() {
         return arrival;
     }
 
-    String subject() {
+    @Override
+    public String subject() {
         return subject;
     }
 
@@ -343,7 +363,8 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
         return record;
     }
 
-    int headersOffset() {
+    @Override
+    public int headersOffset() {
         return headersOffset;
     }
 
@@ -351,7 +372,8 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
         return payloadOffset - headersOffset;
     }
 
-    int payloadOffset() {
+    @Override
+    public int payloadOffset() {
         return payloadOffset;
     }
 

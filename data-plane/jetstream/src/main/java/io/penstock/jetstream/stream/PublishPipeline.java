@@ -10,17 +10,22 @@ import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.schedule.Schedule;
+import io.penstock.jetstream.stream.schema.SchemaGate;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.schedule.TimeZones;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Takes what is published to one stream through its stages: ingest bound, duplicates of a move, pooled quota, batches,
- * limits, and then the {@link StreamWriter}. Owned by the loop, but for {@link #receive}.
+ * Takes what is published to one stream through its stages: ingest bound, duplicates of a move, schemas, pooled quota,
+ * batches, limits, and then the {@link StreamWriter}. Owned by the loop, but for {@link #receive}.
  */
 final class PublishPipeline {
+
+    /** How long a group that hands over its leadership waits for one stream's schema checks. */
+    private static final long MAX_SETTLE_NANOS = 20_000_000L;
 
     private final StreamWriter writer;
     private final Ownership ownership;
@@ -33,13 +38,19 @@ final class PublishPipeline {
     /** What the group before may have heard as well; null when there is no such group. */
     private ForwardedPublishes arrival;
 
+    /** Null unless the stream has had schemas. */
+    private SchemaGate gate;
+
     PublishPipeline(StreamWriter writer, Ownership ownership) {
         this.writer = writer;
         this.ownership = ownership;
         this.loop = writer.group().loop();
-        this.quota = new StreamQuota(writer);
+        this.quota = new StreamQuota(writer, () -> gate == null ? 0 : gate.heldBytes());
         this.batches = new OpenBatches(writer, loop);
         this.fastBatches = new FastBatches(writer, loop);
+        if (writer.machine().schemas().exists()) {
+            schemasChanged();
+        }
     }
 
     /** Takes a message; on the publisher's event loop. */
@@ -95,13 +106,17 @@ final class PublishPipeline {
         }
         command.checkProducer();
         if (command.isOnlyTraced()) {
-            preview(command);
+            if (passesGate(command)) {
+                preview(command);
+            }
             return;
         }
         if (ownership.state() == Ownership.State.DEPOSED) {
             command.drop();
             // Once the next leader listens, it may have received a new message too, unless both share a queue group.
-            boolean onlyHere = !command.met() || writer.account().loopContext().regional();
+            // The target of a move may also have received one that has waited here.
+            boolean waited = !command.met() && (command.early() || !ownership.heardElsewhere());
+            boolean onlyHere = waited || writer.account().loopContext().regional();
             if (onlyHere || !writer.account().hasInterest(command.subject())) {
                 writer.notTaken(command.reply());
             }
@@ -110,6 +125,13 @@ final class PublishPipeline {
         if (command.met() && !takes(command)) {
             command.drop();
             return;
+        }
+        if (!passesGate(command)) {
+            return;
+        }
+        if (command.refusal() != null && command.batch() == null && command.fast() == null) {
+            // A refused message needs no room. Those of a batch queue for it all the same, to keep their order.
+            command.verdict(StreamQuota.Verdict.EXEMPT);
         }
         if (writer.machine().config().allowMsgCounter() && command.verdict() == StreamQuota.Verdict.OPEN) {
             command.countLastMessage();
@@ -129,6 +151,29 @@ final class PublishPipeline {
         } else {
             publishAlone(command);
         }
+    }
+
+    private boolean passesGate(PublishCommand command) {
+        return gate == null || !command.entersGate() || gate.passes(command);
+    }
+
+    void schemasChanged() {
+        if (gate == null) {
+            gate = new SchemaGate(writer.account(), writer.machine());
+        } else {
+            gate.reload();
+        }
+    }
+
+    /** Call once the stream has left this leader. Publishes that wait for a check are forwarded or given up. */
+    void closeGate() {
+        if (gate != null) {
+            gate.close();
+        }
+    }
+
+    SchemaGate gate() {
+        return gate;
     }
 
     /**
@@ -242,6 +287,30 @@ final class PublishPipeline {
 
     /** Runs this when what was published to the stream so far has its outcome. */
     void afterPending(Runnable action) {
+        if (gate == null) {
+            afterChecked(action);
+        } else {
+            gate.afterHeld(() -> afterChecked(action));
+        }
+    }
+
+    /** See {@link StreamLeader#settle}. */
+    void settle(Runnable action) {
+        if (gate == null) {
+            afterChecked(action);
+            return;
+        }
+        AtomicBoolean done = new AtomicBoolean();
+        Runnable once = () -> {
+            if (!done.getAndSet(true)) {
+                afterChecked(action);
+            }
+        };
+        gate.afterHeld(once);
+        var _ = loop.schedule(MAX_SETTLE_NANOS, once);
+    }
+
+    private void afterChecked(Runnable action) {
         quota.afterWaiting(() -> writer.group().afterPending(writer.account().name(), action));
     }
 

@@ -19,6 +19,7 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.stream.schema.SchemaGate;
 import io.penstock.jetstream.stream.usage.StreamUsage;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -109,6 +110,16 @@ public final class StreamLeader implements StreamEvents {
     /** Runs this when what was published to the stream so far has its outcome. */
     public void afterPending(Runnable action) {
         publishes.afterPending(action);
+    }
+
+    /** As {@link #afterPending}, but waits only briefly for schema checks, because other accounts wait too. */
+    void settle(Runnable action) {
+        publishes.settle(action);
+    }
+
+    /** Null unless the stream has had schemas. */
+    public SchemaGate schemaGate() {
+        return publishes.gate();
     }
 
     /**
@@ -205,6 +216,7 @@ public final class StreamLeader implements StreamEvents {
         subscriptions.none();
         machine.listen(StreamEvents.NONE);
         ownership.deposed();
+        publishes.closeGate();
     }
 
     public void resync() {
@@ -251,6 +263,7 @@ public final class StreamLeader implements StreamEvents {
             features.deleted();
         }
         ownership.deleted();
+        publishes.closeGate();
     }
 
     /** A stream also leaves its group when it moves, and while a copy replaces it. */
@@ -317,6 +330,7 @@ public final class StreamLeader implements StreamEvents {
                 .standing(machine.config().toBuilder().subjects(subjects).build())
                 .subjects());
         ownership.forward(to);
+        publishes.closeGate();
     }
 
     /** The stream is in this group from now on, and was in another. */
@@ -379,6 +393,11 @@ public final class StreamLeader implements StreamEvents {
     @Override
     public void archiveChanged() {
         changed();
+    }
+
+    @Override
+    public void schemasChanged() {
+        publishes.schemasChanged();
     }
 
     @Override

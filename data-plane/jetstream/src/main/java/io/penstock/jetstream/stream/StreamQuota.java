@@ -6,6 +6,7 @@ import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.jetstream.stream.usage.ArchivePacer;
 import io.penstock.protocol.jetstream.ArchivePolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.function.LongSupplier;
 
 /**
  * Takes room for a stream's messages from the account's pooled limit. A stream with {@code max_bytes} has taken its room
@@ -36,6 +37,7 @@ public final class StreamQuota {
     }
 
     private final StreamWriter stream;
+    private final LongSupplier uncheckedBytes;
 
     /** What {@link #key} and {@link #quota} were worked out from. */
     private JetStreamLimits limits;
@@ -56,7 +58,9 @@ public final class StreamQuota {
 
     private long pacedBytes;
 
-    StreamQuota(StreamWriter stream) {
+    /** @param uncheckedBytes what waits for a schema check, and so has not asked for room yet */
+    StreamQuota(StreamWriter stream, LongSupplier uncheckedBytes) {
+        this.uncheckedBytes = uncheckedBytes;
         this.stream = stream;
         ArchivePolicy policy = ArchivePolicy.of(stream.machine().config());
         if (policy.localBytes() > 0) {
@@ -145,6 +149,6 @@ public final class StreamQuota {
     public long arrivingBytes() {
         return stream.machine().config().reservedBytes() > 0
                 ? 0
-                : stream.ingest().bytes() - waitingBytes - pacedBytes;
+                : stream.ingest().bytes() - waitingBytes - pacedBytes - uncheckedBytes.getAsLong();
     }
 }

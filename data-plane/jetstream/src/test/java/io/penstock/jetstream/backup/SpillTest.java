@@ -7,6 +7,7 @@ import io.penstock.consensus.TestingGroupLoop;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.loop.RemoteLanes;
+import io.penstock.jetstream.loop.SchemaThreads;
 import io.penstock.storage.archive.TestingObjects;
 import io.penstock.storage.disk.TestingDisk;
 import java.io.ByteArrayInputStream;
@@ -32,7 +33,15 @@ class SpillTest {
                 .disk(own)
                 .archive(objects.archive(1 << 20))
                 .build();
-        LoopContext node = new LoopContext(0, loop, options, new Random(1), true, loop, new RemoteLanes(loop));
+        LoopContext node = new LoopContext(
+                0,
+                loop,
+                options,
+                new Random(1),
+                true,
+                loop,
+                new RemoteLanes(loop),
+                new SchemaThreads(loop, loop::steady));
         Staging.clear(own, node);
         return node;
     }

@@ -2,6 +2,7 @@ package io.penstock.server.monitor;
 
 import io.penstock.jetstream.JetStreamStats;
 import io.penstock.protocol.jetstream.ConsumerStatus;
+import io.penstock.protocol.jetstream.SchemaStatus;
 import io.penstock.protocol.jetstream.SourceStatus;
 import io.penstock.server.metrics.Scrape;
 import java.util.Arrays;
@@ -33,12 +34,23 @@ final class StreamMetrics {
                 "Refused publishes that had no reply subject.",
                 activity.refusedWithoutReply(),
                 labels);
+        if (activity.schemas() != null) {
+            schemas(activity.schemas(), labels);
+        }
         if (!activity.sources().isEmpty()) {
             sources(activity.sources(), labels);
         }
         activity.consumers()
                 .forEach(consumer -> consumer(
                         consumer, with(labels, "consumer", consumer.status().name())));
+    }
+
+    private void schemas(SchemaStatus status, String[] labels) {
+        scrape.counter(
+                "penstock_stream_schema_checked", "Messages that matched a schema binding.", status.checked(), labels);
+        scrape.counter(
+                "penstock_stream_schema_rejected", "Messages that failed in mode reject.", status.rejected(), labels);
+        scrape.counter("penstock_stream_schema_warned", "Messages that failed in mode warn.", status.warned(), labels);
     }
 
     private void sources(List<SourceStatus> sources, String[] labels) {

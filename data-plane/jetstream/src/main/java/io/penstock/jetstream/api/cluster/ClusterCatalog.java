@@ -86,6 +86,7 @@ public final class ClusterCatalog implements StreamCatalog {
                         || routing.asMetaLeader(call, type, () -> changes.removePeer(call, type, token(tokens, 5)));
             }
             case "LEADER" -> routing.toStreamLeader(call, "stream_leader_stepdown_response", token(tokens, 5));
+            case "SCHEMAS" -> routing.toStreamLeader(call, ResponseTypes.STREAM_SCHEMAS, token(tokens, 5));
             case "MSG" -> {
                 String type = "DELETE".equals(name) ? "stream_msg_delete_response" : "stream_msg_get_response";
                 yield routing.toStreamLeader(call, type, token(tokens, 5));

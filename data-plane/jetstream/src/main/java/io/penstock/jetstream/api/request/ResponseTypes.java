@@ -12,11 +12,12 @@ public final class ResponseTypes {
     public static final String CONSUMER_REDRIVE = "consumer_redrive_response";
 
     public static final String STREAM_STATUS = "stream_status_response";
+    public static final String STREAM_SCHEMAS = "stream_schemas_response";
     public static final String STREAM_SCHEDULES = "stream_schedules_response";
 
     /** The answers to requests that only Penstock has. */
     static final Set<String> OWN =
-            Set.of(STREAM_SUBJECTS, STREAM_STATUS, STREAM_SCHEDULES, CONSUMER_STATUS, CONSUMER_REDRIVE);
+            Set.of(STREAM_SUBJECTS, STREAM_STATUS, STREAM_SCHEMAS, STREAM_SCHEDULES, CONSUMER_STATUS, CONSUMER_REDRIVE);
 
     private ResponseTypes() {}
 
@@ -43,6 +44,7 @@ public final class ResponseTypes {
                     case "PROMOTE" -> "stream_update_response";
                     case "SUBJECTS" -> STREAM_SUBJECTS;
                     case "STATUS" -> STREAM_STATUS;
+                    case "SCHEMAS" -> STREAM_SCHEMAS;
                     case "SCHEDULES" -> STREAM_SCHEDULES;
                     case "PEER" -> peerType("stream", tokens);
                     case "LEADER" -> "stream_leader_stepdown_response";

@@ -20,6 +20,7 @@ import io.penstock.jetstream.backup.Snapshots;
 import io.penstock.jetstream.config.ConsumerConfigRules;
 import io.penstock.jetstream.config.DeadLetterRights;
 import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
@@ -107,7 +108,7 @@ public final class BackupRequests {
         restores.begin(
                 new Restores.Request(call.account().context(), solo.context(), call.body(), call.origin()),
                 target,
-                terms(call, target.config(), solo.context().clusterUpToDate()),
+                terms(call, target.config(), solo.context()),
                 subject -> Responder.ok(
                         call, RESTORE, JetStreamJson.object().put("deliver_subject", Subjects.toUtf8(subject))),
                 (subject, reply, info, error) -> restored(lastChunk(call, subject, reply), name, info, error));
@@ -128,7 +129,8 @@ public final class BackupRequests {
         }
     }
 
-    private Restores.Terms terms(ApiCall call, StreamConfig config, boolean clusterUpToDate) {
+    private Restores.Terms terms(ApiCall call, StreamConfig config, GroupContext group) {
+        boolean clusterUpToDate = group.clusterUpToDate();
         HostedAccount account = call.account();
         JetStreamLimits limits = Resources.limits(account.context(), config.numReplicas());
         long most = config.storage() == StorageType.MEMORY ? limits.memoryBytes() : limits.storageBytes();
@@ -147,6 +149,7 @@ public final class BackupRequests {
         boolean spills = options.archive() != null && ArchivePolicy.of(config).enabled();
         long archived = spills ? Resources.archiveRoom(account.context()) : 0;
         boolean unlimited = most < 0 || archived > Long.MAX_VALUE - SLACK - most;
-        return new Restores.Terms(check, limit, unlimited ? -1 : most + archived + SLACK, spills);
+        return new Restores.Terms(
+                check, limit, unlimited ? -1 : most + archived + SLACK, spills, group.clusterKnowsSchemas());
     }
 }

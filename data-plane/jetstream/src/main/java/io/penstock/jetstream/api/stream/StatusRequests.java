@@ -56,7 +56,14 @@ public final class StatusRequests {
                 mirror ? sources.getFirst() : null,
                 mirror ? List.of() : sources,
                 Scheduler.statusOf(stream));
-        Responder.ok(call, ResponseTypes.STREAM_STATUS, JetStreamJson.tree(status));
+        ObjectNode fields = JetStreamJson.tree(status);
+        if (stream.group().clusterKnowsSchemas()) {
+            fields.put("producer_headers", true);
+        }
+        if (stream.schemaGate() != null) {
+            fields.set("schemas", JetStreamJson.tree(stream.schemaGate().status()));
+        }
+        Responder.ok(call, ResponseTypes.STREAM_STATUS, fields);
     }
 
     public void schedules(ApiCall call, String name) throws InvalidJsonException {
