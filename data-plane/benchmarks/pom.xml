@@ -13,6 +13,10 @@
   <dependencies>
     <dependency>
       <groupId>io.penstock</groupId>
+      <artifactId>penstock-schema</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.penstock</groupId>
       <artifactId>penstock-claims</artifactId>
     </dependency>
     <dependency>

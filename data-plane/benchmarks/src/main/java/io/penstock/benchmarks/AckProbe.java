@@ -19,6 +19,8 @@ import java.util.concurrent.locks.LockSupport;
  * runs as a process of its own, so that the garbage collections of the load do not count as waits.
  */
 final class AckProbe implements AutoCloseable {
+    static final int PAYLOAD_BYTES = 128;
+
     private static final long PAUSE_NANOS = 1_000_000;
     private static final long LIMIT_SECONDS = 30;
     private static final int SUSPEND = 's';
@@ -113,7 +115,7 @@ final class AckProbe implements AutoCloseable {
         try {
             connection.request(
                     "quiet.probe",
-                    new byte[128],
+                    new byte[PAYLOAD_BYTES],
                     (status, body) ->
                             stored.complete(RequestLoad.problem(status, body).isEmpty()));
             return stored.get(LIMIT_SECONDS, TimeUnit.SECONDS);

@@ -19,6 +19,7 @@ import picocli.CommandLine.Command;
             ShapesCommand.class,
             SizesCommand.class,
             NeighboursCommand.class,
+            SchemasCommand.class,
             MemoryCommand.class,
             ScaleCommand.class,
             StartCommand.class,
