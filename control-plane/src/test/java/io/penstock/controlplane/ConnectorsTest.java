@@ -70,8 +70,8 @@ class ConnectorsTest extends PlanTest {
             assertThat(signing).startsWith("whsec_");
             Answer repeated = tenant.api().post(connectors(), webhook(), "Idempotency-Key", "k");
             assertThat(repeated.text("id")).isEqualTo(created.text("id"));
-            Answer changed =
-                    succeeded(tenant.api().patch(path(created), Map.of("secrets", Map.of("authorization", "hush-2"))));
+            Answer changed = succeeded(tenant.api()
+                    .patch(path(created), Map.of("secrets", Map.of("authorization", "hush-2")), "If-Match", "*"));
             assertThat(changed.text("webhook.origin")).isEqualTo("https://hooks.test");
             assertThat(changed.body().path("secrets_set")).hasSize(3);
             assertThat(PostgresResource.dump() + log.text() + repeated.body() + changed.body() + first.beat())
@@ -135,6 +135,7 @@ class ConnectorsTest extends PlanTest {
                 .contains("nodes are upgraded");
         bean(TestingBroker.class).upgraded(tenant.account(), true);
         String path = create();
+        bean(TestingBroker.class).publish(tenant.account(), "s.x", "keeps the stream restorable");
         succeeded(tenant.api().delete(tenant.accountPath() + "/streams/S", "If-Match", "*"));
         assertThat(status(path).text("reason")).contains("stream is deleted");
         succeeded(tenant.api().delete(path));
@@ -196,7 +197,7 @@ class ConnectorsTest extends PlanTest {
         String path = create();
         Assignment started = first.beat().getFirst();
         first.beat(running(started, 5));
-        succeeded(tenant.api().patch(path, Map.of("name", "renamed")));
+        succeeded(tenant.api().patch(path, Map.of("name", "renamed"), "If-Match", "*"));
         assertThat(first.beat().getFirst().epoch()).isEqualTo(started.epoch());
 
         assertThat(act(path, "pause").text("status.state")).isEqualTo("paused");

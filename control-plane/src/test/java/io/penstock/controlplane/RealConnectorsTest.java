@@ -95,7 +95,9 @@ class RealConnectorsTest extends ApiTest {
                                 "webhook",
                                 Map.of("url", "https://new.test/x"),
                                 "secrets",
-                                Map.of("authorization", "new"))));
+                                Map.of("authorization", "new")),
+                        "If-Match",
+                        "*"));
         assertThat(grant(assignment()).secrets())
                 .isEqualTo(new ConnectorSecrets(null, null, "new", "https://new.test/x", secrets.signingSecret()));
         assertThat(ask(held, right).body()).contains("lease_lost");
@@ -167,7 +169,9 @@ class RealConnectorsTest extends ApiTest {
                                 "on_error",
                                 "dead_letter",
                                 "dead_letter_subject",
-                                "dead")));
+                                "dead"),
+                        "If-Match",
+                        "*"));
         Connection runner = connect(assignment());
         pull(runner, held).term();
         RealClient.until(tenant.api(), tenant.accountPath() + "/streams/D", "state.messages", "1");
