@@ -61,7 +61,7 @@ public final class AvroParser {
     }
 
     private Parsed file() {
-        Parsed parsed = type(source.root(), "");
+        Parsed parsed = type(source.root(), source.root(), "");
         for (Default given : defaults) {
             if (!fits(given.field.schema(), given.declaration.get("default"), 0)) {
                 throw source.mistake(
@@ -71,7 +71,7 @@ public final class AvroParser {
         return parsed;
     }
 
-    private Parsed type(JsonNode node, String namespace) {
+    private Parsed type(JsonNode node, JsonNode parent, String namespace) {
         budget.spend(OBJECT_STEPS);
         try {
             if (node.isTextual()) {
@@ -79,7 +79,7 @@ public final class AvroParser {
             }
             if (node.isArray()) {
                 List<Parsed> branches = node.valueStream()
-                        .map(branch -> type(branch, namespace))
+                        .map(branch -> type(branch, node, namespace))
                         .toList();
                 ArrayNode normalised = JsonNodeFactory.instance.arrayNode();
                 branches.forEach(branch -> normalised.add(branch.normalised));
@@ -87,7 +87,7 @@ public final class AvroParser {
                         Schema.createUnion(branches.stream().map(Parsed::schema).toList()), normalised);
             }
             if (!node.isObject()) {
-                throw source.mistake(node, "a type is a name in quotes, an object or a list, not " + node);
+                throw source.mistake(parent, "a type is a name in quotes, an object or a list, not " + node);
             }
             return declaration(node, namespace);
         } catch (AvroRuntimeException | UnsupportedOperationException e) {
@@ -197,7 +197,7 @@ public final class AvroParser {
         if (!node.hasNonNull(key)) {
             throw source.mistake(node, "\"" + key + "\" is missing");
         }
-        Parsed parsed = type(node.get(key), namespace);
+        Parsed parsed = type(node.get(key), node, namespace);
         out.set(key, parsed.normalised);
         return parsed.schema;
     }

@@ -54,7 +54,7 @@ final class BoundedPattern implements RegularExpression {
     }
 
     long steps(String value) {
-        return 2 + (value.length() + 1) * width / 4;
+        return 2 + (value.length() + 1) * width / 3;
     }
 
     private static String translate(String token) {

@@ -1,5 +1,6 @@
 package io.penstock.schema.json;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.schema.json.Alternative.Kind;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -44,14 +45,20 @@ final class Bounds {
 
     private static Limit limit(String keyword, Subschema schema, Kind kind) {
         BigDecimal value = schema.get(keyword).decimalValue();
-        // Draft 4 marks an exclusive limit with a boolean beside it.
-        boolean exclusive = switch (keyword) {
-            case "minimum" -> schema.node().path("exclusiveMinimum").booleanValue();
-            case "maximum" -> schema.node().path("exclusiveMaximum").booleanValue();
+        Limit limit = new Limit(isUpper(keyword) ? value.negate() : value, isExclusive(keyword, schema.node()));
+        return kind == Kind.INTEGER ? limit.forIntegers() : limit;
+    }
+
+    static boolean isUpper(String keyword) {
+        return keyword.startsWith("max") || keyword.equals("exclusiveMaximum");
+    }
+
+    /** Draft 4 marks an exclusive limit with a boolean beside it. */
+    static boolean isExclusive(String keyword, JsonNode schema) {
+        return switch (keyword) {
+            case "minimum" -> schema.path("exclusiveMinimum").booleanValue();
+            case "maximum" -> schema.path("exclusiveMaximum").booleanValue();
             default -> keyword.startsWith("exclusive");
         };
-        boolean upper = keyword.startsWith("max") || keyword.equals("exclusiveMaximum");
-        Limit limit = new Limit(upper ? value.negate() : value, exclusive);
-        return kind == Kind.INTEGER ? limit.forIntegers() : limit;
     }
 }

@@ -14,6 +14,7 @@ import java.util.function.ToLongFunction;
 final class CountedKeyword implements KeywordValidator {
     private final KeywordValidator delegate;
     private final String keyword;
+    private final boolean formatsErrors;
     private final ToLongFunction<JsonNode> cost;
     private final BooleanSupplier collectsAnnotations;
 
@@ -23,6 +24,7 @@ final class CountedKeyword implements KeywordValidator {
             ToLongFunction<JsonNode> cost,
             BooleanSupplier collectsAnnotations) {
         this.keyword = keyword;
+        this.formatsErrors = keyword.equals("propertyNames");
         this.delegate = delegate;
         this.cost = cost;
         this.collectsAnnotations = collectsAnnotations;
@@ -34,12 +36,12 @@ final class CountedKeyword implements KeywordValidator {
             case "enum", "const", "uniqueItems", "multipleOf", "$ref", "not", "if" -> _ -> 0;
             case "type" -> value -> argument.size() + (1L + argument.size()) * ValueKeywords.numberSteps(value);
             case "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum" ->
-                value -> 1 + ValueKeywords.numberSteps(value) + ValueKeywords.numberSteps(argument);
+                value -> ValueKeywords.numberSteps(value) + ValueKeywords.numberSteps(argument);
             case "minLength", "maxLength" ->
                 value -> value.isTextual() ? value.textValue().length() / Budget.STEP_BYTES : 0;
             case "pattern" -> value -> value.isTextual() ? patterns.getFirst().steps(value.textValue()) : 0;
             case "patternProperties", "additionalProperties" -> value -> nameSteps(value, patterns);
-            case "propertyNames" -> value -> 8 * nameSteps(value, patterns);
+            case "propertyNames" -> value -> nameSteps(value, patterns);
             case "items", "contains", "unevaluatedItems", "unevaluatedProperties" -> JsonNode::size;
             case "properties", "required" -> {
                 long steps = listSteps(argument) / 2;
@@ -81,16 +83,16 @@ final class CountedKeyword implements KeywordValidator {
     @Override
     public void validate(ExecutionContext context, JsonNode value, JsonNode root, NodePath location) {
         Evaluation evaluation = (Evaluation) context;
-        evaluation.budget.spend(1);
+        evaluation.budget.spend(2);
         if (collectsAnnotations.getAsBoolean()) {
             evaluation.chargeAnnotations(location, keyword.startsWith("unevaluated") ? 4L + value.size() : 0);
         }
         // Once an alternative has failed, its other keywords cannot change the result.
         if (evaluation.getErrors().isEmpty()) {
             evaluation.budget.spend(cost.applyAsLong(value));
-            evaluation.enter();
+            evaluation.enter(formatsErrors);
             delegate.validate(evaluation, value, root, location);
-            evaluation.leave();
+            evaluation.leave(formatsErrors);
         }
     }
 

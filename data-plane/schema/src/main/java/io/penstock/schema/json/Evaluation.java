@@ -18,7 +18,8 @@ final class Evaluation extends ExecutionContext {
     /** Bounds keywords inside keywords, including those reached through {@code $ref}. */
     static final int MAX_DEPTH = 400;
 
-    private static final int ERROR_STEPS = 4;
+    private static final int ERROR_STEPS = 16;
+    private static final int FORMAT_STEPS = 200;
     private static final int MAX_RULES_SHOWN = 3;
     private static final int MAX_ERRORS_READ = 100;
     private static final ExecutionConfig CONFIG = ExecutionConfig.builder()
@@ -28,6 +29,9 @@ final class Evaluation extends ExecutionContext {
 
     final Budget budget;
     private int depth;
+
+    /** How many enclosing keywords format the message of each error at once. */
+    private int formatters;
 
     private Evaluation(Budget budget) {
         super(CONFIG);
@@ -66,26 +70,28 @@ final class Evaluation extends ExecutionContext {
         return mismatch;
     }
 
-    void enter() {
+    void enter(boolean formatsErrors) {
+        formatters += formatsErrors ? 1 : 0;
         if (++depth > MAX_DEPTH) {
             throw new Budget.Exhausted("more than " + MAX_DEPTH + " nested keywords");
         }
     }
 
-    void leave() {
+    void leave(boolean formatsErrors) {
+        formatters -= formatsErrors ? 1 : 0;
         depth--;
     }
 
     /** The library searches a location's annotations by path for {@code unevaluatedProperties} and its like. */
     void chargeAnnotations(NodePath location, long stepsEach) {
         int count = getAnnotations().asMap().getOrDefault(location, List.of()).size();
-        budget.spend(2 + depth / 2 + count * (depth + stepsEach));
+        budget.spend(16 + depth + count * (depth + stepsEach));
     }
 
     /** Keeps the first error of each alternative. Some keywords print their whole schema into an error. */
     @Override
     public void addError(Error error) {
-        budget.spend(ERROR_STEPS);
+        budget.spend(ERROR_STEPS + (long) formatters * FORMAT_STEPS);
         if (error.getArguments() != null) {
             for (Object argument : error.getArguments()) {
                 budget.spend(argument instanceof String text ? text.length() / 4 : 1);

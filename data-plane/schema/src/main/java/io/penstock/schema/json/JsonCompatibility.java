@@ -19,7 +19,7 @@ public final class JsonCompatibility {
     private static final int MAX_DEPTH = 200;
     private static final int FINDING_STEPS = 200;
 
-    private record Pair(Subschema reader, List<Subschema> writer) {}
+    private record Pair(Subschema reader, Set<Subschema> writer) {}
 
     private final boolean declaredOnly;
     private final Budget budget;
@@ -44,7 +44,7 @@ public final class JsonCompatibility {
 
     private Findings compare(Subschema reader, List<Subschema> writer, String path) {
         budget.spend(20L + writer.size());
-        Pair pair = new Pair(reader, writer);
+        Pair pair = new Pair(reader, Set.copyOf(writer));
         if (refuted.containsKey(pair)) {
             return refuted.get(pair);
         }

@@ -193,6 +193,7 @@ public final class JsonCompiler {
             schemas.put(parent.getSchemaNode(), parent);
             budget.spend(1);
             if (standard instanceof AnnotationKeyword
+                    || (name.startsWith("exclusive") && argument.isBoolean())
                     || (parent.getSchemaNode().isObject() && (name.equals("true") || name.equals("false")))) {
                 return null;
             }
@@ -207,7 +208,7 @@ public final class JsonCompiler {
             var cost = CountedKeyword.cost(name, argument, patternsOf(name, parent.getSchemaNode()));
             boolean overflows = COUNTS.contains(name) && argument.isNumber() && !argument.canConvertToInt();
             KeywordValidator validator = ValueKeywords.NAMES.contains(name)
-                    ? new ValueKeywords(name, argument, at, budget)
+                    ? new ValueKeywords(name, parent.getSchemaNode(), at, budget)
                     : standard.newValidator(at, overflows ? new IntNode(Integer.MAX_VALUE) : argument, parent, context);
             if (validator instanceof RefValidator ref) {
                 unresolved.add(ref);

@@ -17,10 +17,11 @@ import java.util.function.BiPredicate;
 
 /**
  * The keywords that compare values. The library's versions put JSON nodes into hash sets, which take quadratic time when
- * hashes collide.
+ * hashes collide, and let an integer such as 1e64 pass a maximum of 5.
  */
 final class ValueKeywords implements KeywordValidator {
-    static final Set<String> NAMES = Set.of("enum", "const", "uniqueItems", "multipleOf");
+    static final Set<String> NAMES = Set.of(
+            "enum", "const", "uniqueItems", "multipleOf", "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum");
     private static final int LONG_DIGITS = 18;
     private static final int MAX_RULE_CHARS = 300;
 
@@ -29,7 +30,8 @@ final class ValueKeywords implements KeywordValidator {
     private final String rule;
     private final BiPredicate<JsonNode, Budget> test;
 
-    ValueKeywords(String keyword, JsonNode argument, SchemaLocation location, Budget compiling) {
+    ValueKeywords(String keyword, JsonNode schema, SchemaLocation location, Budget compiling) {
+        JsonNode argument = schema.get(keyword);
         this.keyword = keyword;
         this.location = location;
         switch (keyword) {
@@ -38,6 +40,18 @@ final class ValueKeywords implements KeywordValidator {
                 test = (value, budget) -> !argument.asBoolean()
                         || !value.isArray()
                         || keys(value, budget).size() == value.size();
+            }
+            case "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum" -> {
+                if (!argument.isNumber()) {
+                    throw new IllegalArgumentException("must be a number");
+                }
+                int direction = Bounds.isUpper(keyword) ? -1 : 1;
+                boolean exclusive = Bounds.isExclusive(keyword, schema);
+                BigDecimal limit = argument.decimalValue();
+                rule = "the " + (exclusive ? "exclusive " : "") + (direction < 0 ? "maximum" : "minimum") + " is "
+                        + argument;
+                test = (value, _) -> !value.isNumber()
+                        || direction * Integer.signum(value.decimalValue().compareTo(limit)) >= (exclusive ? 1 : 0);
             }
             case "multipleOf" -> {
                 if (argument.decimalValue().signum() <= 0) {
@@ -67,7 +81,7 @@ final class ValueKeywords implements KeywordValidator {
         return number.precision() <= LONG_DIGITS ? 1 + scale / 8 : 2L * number.precision() + scale / 8;
     }
 
-    static boolean isMultiple(JsonNode value, JsonNode divisor, Budget budget) {
+    private static boolean isMultiple(JsonNode value, JsonNode divisor, Budget budget) {
         budget.spend(2 + numberSteps(value) + numberSteps(divisor));
         int scale =
                 Math.max(value.decimalValue().scale(), divisor.decimalValue().scale());
@@ -94,7 +108,7 @@ final class ValueKeywords implements KeywordValidator {
     }
 
     private static void append(JsonNode value, StringBuilder key, Budget budget) {
-        budget.spend(1 + numberSteps(value));
+        budget.spend(2 + numberSteps(value));
         switch (value.getNodeType()) {
             case STRING -> append(value.textValue(), key, budget);
             case NUMBER -> key.append(value.decimalValue().stripTrailingZeros());

@@ -103,6 +103,9 @@ public final class ProtoLinker {
         }
         for (FieldDescriptorProto field : fields) {
             symbol(scope, field.getName());
+            if (!field.hasType() && !field.hasTypeName()) {
+                throw SchemaException.invalid("field '" + field.getName() + "' has no type");
+            }
             // Parsing a numeric default takes quadratic time.
             long digits = field.getDefaultValue().length();
             budget.spend(digits * digits / 4096);

@@ -1,0 +1,269 @@
+package io.penstock.schema;
+
+import static io.penstock.schema.Samples.bound;
+import static io.penstock.schema.Samples.check;
+import static io.penstock.schema.Samples.parse;
+import static io.penstock.schema.Samples.problems;
+import static io.penstock.schema.Samples.quoted;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.DynamicMessage;
+import io.penstock.schema.Binding.Framing;
+import io.penstock.schema.check.CompiledBundle;
+import io.penstock.schema.check.CompiledSchema;
+import io.penstock.schema.check.Decoded;
+import io.penstock.schema.format.Budget;
+import io.penstock.schema.protobuf.ProtoLinker;
+import io.penstock.schema.registry.ParsedSchema;
+import io.penstock.schema.registry.SchemaParser;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ProtobufTest {
+    private static final String MONEY = "syntax='proto3'; package shop; message Money { int64 cents = 1; }";
+    private static final Map<Integer, Definition> KNOWN =
+            Map.of(1, proto(MONEY), 2, proto(MONEY.replace("int64", "string")));
+    private static final Definition ORDER = order(resource("order.proto"), 1).definition();
+
+    private static Definition proto(String text) {
+        return parse(SchemaType.PROTOBUF, text);
+    }
+
+    private static ParsedSchema order(String text, int money) {
+        return SchemaParser.parse(SchemaType.PROTOBUF, text, List.of(new Reference("money.proto", money)), KNOWN);
+    }
+
+    private static String resource(String name) {
+        try (InputStream in = ProtobufTest.class.getResourceAsStream("/" + name)) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Test
+    void textEqualsItsGeneratedDescriptorAndTheTextPrintedFromThat() {
+        ParsedSchema generated = order(resource("order.b64"), 1);
+        assertThat(generated.definition()).isEqualTo(ORDER);
+        assertThat(generated.text()).contains("map<string, .shop.Order.Line> order_lines = 2;", "optional string note");
+        assertThat(order(generated.text(), 1).definition()).isEqualTo(ORDER);
+        assertThat(order("\uFEFF" + resource("order.proto").replace("\n", "\r\n"), 1)
+                        .definition())
+                .isEqualTo(ORDER);
+    }
+
+    @Test
+    void findsABreakingChangeInsideAnImport() {
+        assertThat(problems(order(resource("order.b64"), 2).definition(), ORDER, KNOWN))
+                .startsWith("shop.Money.cents");
+    }
+
+    @Test
+    void standardImportsNeedNoReference() {
+        Definition schema = proto("""
+                syntax = 'proto3';
+                import 'google/type/date.proto'; import 'confluent/meta.proto'; import 'confluent/type/decimal.proto';
+                message M { google.type.Date day = 1; confluent.type.Decimal sum = 2 [(confluent.field_meta) = {doc: 'x'}]; }
+                """);
+        assertThat(check(bound(schema), HexFormat.of().parseHex("0a02080112021802")))
+                .isEqualTo("valid");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            message M { int32 a 1; } | expected '='
+            message M { Strng a = 1; } | "Strng" is not defined
+            message M { map<string, Nope> a = 1; } | "Nope" is not defined
+            message M { map<float, int32> a = 1; } | key
+            message M { int32 a = 1; int32 b = 1; } | already been used
+            message M { reserved 1; int32 a = 1; } | reserved
+            enum E { A = 1; } | must be 0
+            import 'other.proto'; | needs a reference
+            /* message M {} | not closed
+            message M { | end of file
+            """)
+    void reportsAMistakeWithItsLine(String mistake, String expected) {
+        assertThatThrownBy(() -> proto("syntax = 'proto3'; /* one\r\ntwo */\r\n" + mistake))
+                .isInstanceOf(SchemaException.class)
+                .hasMessageStartingWith("line 3: ")
+                .hasMessageContaining(expected);
+    }
+
+    @Test
+    void refusesWhatIsNotSupportedByName() {
+        assertThatThrownBy(() -> proto("// new\nedition = '2023'; message M {}"))
+                .hasMessageContaining("editions are not");
+        assertThatThrownBy(() -> proto("message M { optional group G = 1 {} }")).hasMessageContaining("groups are not");
+        assertThatThrownBy(() -> proto("message M{".repeat(20_000) + "}".repeat(20_000)))
+                .isInstanceOf(SchemaException.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            00 0801 3a020102 3803 | valid
+            040002 0801 | valid
+            0202 0801 | $.earlier: wire type 0 found, 2 expected
+            0204 | no message at that index
+            00 5001 | Order has no field number 10
+            00 1a01ff | $.note: the text is not UTF-8
+            00 1203120108 | $.order_lines.value.count: the data ends too early
+            00 2affffffff07 | ends too early
+            """)
+    void checksTheMessageThatTheIndexesName(String hex, String expected) {
+        byte[] payload = HexFormat.of().parseHex("0000000064" + hex.replace(" ", ""));
+        assertThat(check(bound(ORDER, KNOWN, Framing.CONFLUENT, null), payload)).endsWith(expected);
+    }
+
+    @Test
+    void aBindingCanNameTheMessage() {
+        assertThat(check(bound(ORDER, KNOWN, Framing.PLAIN, "Refund"), new byte[] {10, 0}))
+                .isEqualTo("valid");
+        assertThat(check(bound(ORDER, KNOWN, Framing.CONFLUENT, "shop.Refund"), new byte[] {0, 0, 0, 0, 100, 0}))
+                .endsWith("shop.Order found, shop.Refund expected");
+        assertThatThrownBy(() -> bound(ORDER, KNOWN, Framing.PLAIN, "Nope")).hasMessageContaining("no message 'Nope'");
+    }
+
+    @Test
+    void checksRequiredFieldsClosedEnumsAndTheBudget() {
+        CompiledBundle schema = bound(proto("message M { required E e = 1; } enum E { A = 8; }"));
+        assertThat(check(schema, "")).endsWith("required field 'e' is missing");
+        assertThat(check(schema, "\b\1")).endsWith("no such value");
+        assertThat(check(schema, "\b\b".repeat(Budget.MAX_MESSAGE_STEPS))).isEqualTo("valid");
+        assertThat(check(schema, "\b\b".repeat(Budget.MAX_MESSAGE_STEPS + 1))).contains("too costly");
+    }
+
+    @Test
+    void decodesToJson() {
+        byte[] payload = HexFormat.of().parseHex("08ffffffffffffffffff0112070a0161120208035001");
+        assertThat(CompiledSchema.compile(ORDER, KNOWN).decode(Framing.PLAIN, null, payload))
+                .isEqualTo(new Decoded.Json(
+                        quoted(
+                                "{'id':18446744073709551615,'order_lines':{'a':{'count':-2}},'state':'NEW','sizes':[],'@unknown_fields':[10]}"),
+                        "shop.Order"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            optional int32 a = 1; map<int32, M> m = 2; | optional int64 renamed = 1; optional M added = 3; | none
+            optional int32 a = 1; | oneof o { int32 a = 1; int32 b = 2; } | none
+            optional int32 a = 1; | optional sint32 a = 1; | cannot be read as sint32
+            `` | required int32 id = 1; | field 'id' (1) is required
+            message N {} | `` | lacks message 'N'
+            oneof o { int32 a = 1; int32 b = 2; } | oneof o { int32 a = 1; } | M.b
+            optional int32 a = 1; optional int32 b = 2; | oneof o { int32 a = 1; int32 b = 2; } | merges fields
+            """)
+    void comparesFieldsByNumber(String writer, String reader, String expected) {
+        assertThat(problems(proto("message M {" + reader + "}"), proto("message M {" + writer + "}")))
+                .contains(expected);
+    }
+
+    @Test
+    void aCompatibleReaderParsesTheWritersValuesAndLosesNoSharedField() throws IOException {
+        int compatible = 0;
+        for (int seed = 0; seed < Choices.SEEDS; seed++) {
+            Definition writer = file(Choices.of(seed));
+            Definition reader = file(Choices.edited(seed));
+            if (reader.equals(writer) || !problems(reader, writer).equals("none")) {
+                continue;
+            }
+            compatible++;
+            Choices choices = Choices.of(seed);
+            for (int i = 0; i < 10; i++) {
+                DynamicMessage sent = message(first(writer), choices);
+                assertThat(check(bound(writer), sent.toByteArray()))
+                        .as("seed %d", seed)
+                        .isEqualTo("valid");
+                assertKept(
+                        sent,
+                        DynamicMessage.newBuilder(first(reader))
+                                .mergeFrom(sent.toByteArray())
+                                .buildPartial(),
+                        seed);
+            }
+        }
+        assertThat(compatible).isGreaterThan(Choices.SEEDS / 20);
+    }
+
+    private static void assertKept(DynamicMessage sent, DynamicMessage read, int seed) {
+        assertThat(read.isInitialized()).as("seed %d", seed).isTrue();
+        sent.getAllFields().forEach((written, value) -> {
+            FieldDescriptor field = read.getDescriptorForType().findFieldByNumber(written.getNumber());
+            if (field != null) {
+                List<?> kept = items(read.getAllFields().getOrDefault(field, List.of()));
+                assertThat(kept).as("seed %d: %s", seed, field).hasSameSizeAs(items(value));
+                if (items(value).getFirst() instanceof DynamicMessage inner) {
+                    assertKept(inner, (DynamicMessage) kept.getFirst(), seed);
+                }
+            }
+        });
+    }
+
+    private static List<?> items(Object value) {
+        return value instanceof List<?> list ? list : List.of(value);
+    }
+
+    private static Descriptor first(Definition file) {
+        return new ProtoLinker(Map.of(), new Budget(Budget.MAX_COMPILE_STEPS))
+                .link(file.content())
+                .getMessageTypes()
+                .getFirst();
+    }
+
+    private static Definition file(Choices c) {
+        String syntax = c.among("proto2", "proto3");
+        return proto("syntax = '%s'; message M { %s } message N { %s } enum E { A = 0; B = %d; }"
+                .formatted(syntax, fields(c, syntax, "N"), fields(c, syntax, "E"), 1 + c.below(2)));
+    }
+
+    private static String fields(Choices c, String syntax, String named) {
+        StringBuilder plain = new StringBuilder();
+        StringBuilder oneof = new StringBuilder();
+        for (int number = 1; number <= 3; number++) {
+            String type = c.among(
+                    named, named, "E", "int32", "uint64", "sint32", "bool", "fixed32", "double", "string", "bytes");
+            String field = " %s f%d = %d;".formatted(type, number, number);
+            switch (c.below(5)) {
+                case 0 -> {}
+                case 1 -> oneof.append(field);
+                case 2 -> plain.append("repeated").append(field);
+                case 3 ->
+                    plain.append(syntax.equals("proto2") ? "required" : "optional")
+                            .append(field);
+                default -> plain.append("optional").append(field);
+            }
+        }
+        return plain + (oneof.isEmpty() ? "" : "oneof o {" + oneof + "}");
+    }
+
+    private static DynamicMessage message(Descriptor type, Choices c) {
+        var message = DynamicMessage.newBuilder(type);
+        for (FieldDescriptor field : type.getFields()) {
+            Object value = switch (field.getJavaType()) {
+                case INT -> c.below(300) - 100;
+                case LONG -> 1L << c.below(64);
+                case BOOLEAN -> true;
+                case FLOAT, DOUBLE -> 1.5;
+                case STRING -> "é";
+                case BYTE_STRING -> ByteString.fromHex("ff");
+                case ENUM -> field.getEnumType().getValues().get(c.below(2));
+                case MESSAGE -> message(field.getMessageType(), c);
+            };
+            if (field.isRequired() || c.below(3) > 0) {
+                message.setField(field, field.isRepeated() ? List.of(value, value) : value);
+            }
+        }
+        return message.build();
+    }
+}
