@@ -101,6 +101,9 @@ final class KafkaFailures {
             case AuthenticationException _ ->
                 ConnectorException.stall(Cause.LOGIN, "Kafka refused the login: " + detail);
             case TopicAuthorizationException _ -> missingTopicRight(definition);
+            // A refused offset commit has no exception type of its own.
+            case KafkaException _
+            when String.valueOf(detail).contains("Topic authorization failed") -> missingTopicRight(definition);
             case GroupAuthorizationException _ ->
                 missingRight("Read", "the group " + KafkaOut.transactionalId(remote.id()));
             case TransactionalIdAuthorizationException _ ->

@@ -1,0 +1,187 @@
+package io.penstock.connectors.kafka;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nats.client.api.MessageInfo;
+import io.penstock.connectorapi.Cause;
+import io.penstock.connectorapi.Definition;
+import io.penstock.connectors.spi.ConnectorException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+
+class KafkaInTest extends KafkaFixture {
+    private static final String TOO_LARGE = "x".repeat(2_000);
+
+    @Test
+    void threeRunnersAndAStaleOffsetStoreOneCopyInOrder() throws Exception {
+        topic.send(0, numbers(0, 300));
+        List<Run> three = List.of(runIn(), runIn(), runIn());
+        stored(300);
+        for (Run run : three) {
+            run.finish();
+        }
+        stream.progress.savePositions(Map.of());
+        topic.send(0, numbers(300, 310));
+        runIn();
+        assertThat(stored(310)).isEqualTo(numbers(0, 310));
+    }
+
+    @Test
+    void passesOffsetGapsAndEveryCodecButNoAbortedRecord() throws Exception {
+        List<String> codecs = List.of("gzip", "snappy", "lz4", "zstd");
+        for (String codec : codecs) {
+            try (Producer<byte[], byte[]> producer =
+                    topic.producer(Map.of("transactional.id", codec, "compression.type", codec))) {
+                producer.initTransactions();
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>(topic.name, 0, null, codec.getBytes(UTF_8)))
+                        .get();
+                producer.commitTransaction();
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>(topic.name, 0, null, "aborted".getBytes(UTF_8)))
+                        .get();
+                producer.abortTransaction();
+            }
+        }
+        runIn();
+        await(() -> "16".equals(stream.progress.positions().get("0")) && stream.progress.lag == 0);
+        assertThat(stored(4)).isEqualTo(codecs);
+    }
+
+    @Test
+    void aTombstoneAndBinaryHeadersSurviveARoundTripThatDoesNotLoop() throws Exception {
+        long time = Instant.now().minusSeconds(60).toEpochMilli();
+        byte[] binary = {0, -1, '\r', '\n'};
+        ProducerRecord<byte[], byte[]> sent = new ProducerRecord<>(topic.name, 1, time, binary, (byte[]) null);
+        sent.headers()
+                .add("trace", binary)
+                .add("Nats-Rollup", "all".getBytes(UTF_8))
+                .add("none", null);
+        try (Producer<byte[], byte[]> producer = topic.producer(Map.of())) {
+            producer.send(sent).get();
+        }
+        key = "original";
+        runIn();
+        runOut(new KafkaOut());
+        await(() -> stream.progress.skipped.get() == 1);
+        assertThat(stored(1)).containsExactly("");
+        MessageInfo message = stream.message(stream.name, 1);
+        assertThat(message.getSubject()).isEqualTo(stream.name + ".1");
+        assertThat(Stream.of("Topic", "Partition", "Offset", "Timestamp", "Key", "Tombstone")
+                        .map(name -> message.getHeaders().getFirst("Penstock-Kafka-" + name)))
+                .containsExactly(topic.name, "1", "0", Long.toString(time), "AP8NCg==", "true");
+        List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
+        try (Consumer<byte[], byte[]> consumer = topic.consumer()) {
+            await(() -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(records::add);
+                return records.size() == 2;
+            });
+        }
+        assertThat(records).allSatisfy(record -> {
+            assertThat(record.key()).isEqualTo(binary);
+            assertThat(record.value()).isNull();
+            assertThat(record.headers()).containsAll(sent.headers());
+        });
+    }
+
+    @Test
+    void aRejectedRecordHoldsThePositionUntilItBecomesADeadLetter() throws Exception {
+        stream.limit("'max_msg_size':1000,");
+        topic.send(
+                0,
+                Stream.of(numbers(0, 20), List.of(TOO_LARGE, "20", TOO_LARGE, TOO_LARGE), numbers(21, 40))
+                        .flatMap(List::stream)
+                        .toList());
+        assertThat(runIn().failure())
+                .hasMessageContaining("offset 20")
+                .returns(Cause.MESSAGE, ConnectorException::category);
+        assertThat(stream.count(stream.name)).isEqualTo(20);
+        assertThat(stream.progress.positions()).containsEntry("0", "20");
+        assertThat(stream.progress.lag).isEqualTo(23);
+
+        stream.progress.savePositions(Map.of());
+        stream.onError = Definition.OnError.DEAD_LETTER;
+        runIn();
+        assertThat(stored(40)).isEqualTo(numbers(0, 40));
+        assertThat(stream.count(stream.deadLetters())).isEqualTo(3);
+    }
+
+    @Test
+    void aFullStreamLosesNothing() throws Exception {
+        stream.limit("'max_msgs':10,'discard':'new',");
+        topic.send(0, numbers(0, 30));
+        assertThat(runIn().failure().category()).isEqualTo(Cause.STREAM);
+        assertThat(stream.progress.positions()).containsEntry("0", "10");
+        stream.limit("");
+        runIn();
+        assertThat(stored(30)).isEqualTo(numbers(0, 30));
+    }
+
+    @Test
+    void startsAtItsCreationTimeAndFollowsNewPartitions() throws Exception {
+        try (Producer<byte[], byte[]> producer = topic.producer(Map.of())) {
+            for (int partition = 0; partition < 2; partition++) {
+                producer.send(new ProducerRecord<>(
+                                topic.name,
+                                partition,
+                                Instant.now().minusSeconds(7_200).toEpochMilli(),
+                                null,
+                                "old".getBytes(UTF_8)))
+                        .get();
+            }
+        }
+        topic.send(0, List.of("while waiting"));
+        start = Definition.Start.NEW;
+        run(new KafkaIn(), 0, Instant.now().minusSeconds(3_600));
+        stored(1);
+        topic.admin
+                .createPartitions(Map.of(topic.name, NewPartitions.increaseTo(3)))
+                .all()
+                .get();
+        topic.awaitLeaders(3);
+        topic.send(2, List.of("added"));
+        assertThat(stored(2)).containsExactly("while waiting", "added");
+    }
+
+    @Test
+    void stallsUntilAResetWhenItsOffsetsNoLongerHold() throws Exception {
+        topic.send(1, List.of("kept"));
+        Run first = runIn();
+        stored(1);
+        first.finish();
+        topic.send(0, List.of("deleted"));
+        topic.admin
+                .deleteRecords(Map.of(new TopicPartition(topic.name, 0), RecordsToDelete.beforeOffset(1)))
+                .all()
+                .get();
+        assertThat(runIn().failure())
+                .hasMessageContaining("Partition 0")
+                .returns(Cause.POSITION_LOST, ConnectorException::category);
+
+        stream.progress.savePositions(Map.of());
+        Run reset = run(new KafkaIn(), 1, Instant.EPOCH);
+        assertThat(stored(2)).containsExactly("kept", "kept");
+        reset.finish();
+
+        stream.call("STREAM.DELETE." + stream.name, "");
+        stream.call("STREAM.CREATE." + stream.name, "{'name':'" + stream.name + "'}");
+        assertThat(runIn().failure()).hasMessageContaining("another stream");
+
+        topic.admin.deleteTopics(List.of(topic.name)).all().get();
+        topic.create(3, Map.of());
+        assertThat(runIn().failure()).hasMessageContaining("another topic");
+    }
+}
