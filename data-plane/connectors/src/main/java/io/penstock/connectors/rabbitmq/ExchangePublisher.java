@@ -29,6 +29,9 @@ import java.util.concurrent.TimeUnit;
 final class ExchangePublisher implements Destination, AutoCloseable {
     private static final Duration CONFIRM_WAIT = Duration.ofSeconds(10);
 
+    /** Several times what a batch can cause. The client closes the channel of a server that sends more. */
+    private static final int MAX_EVENTS = 4_096;
+
     private final ConnectorContext context;
     private final Definition.RabbitMq settings;
     private RabbitConnection connection;
@@ -62,7 +65,7 @@ final class ExchangePublisher implements Destination, AutoCloseable {
         close();
         connection = RabbitConnection.open(context.remote(), context.stop());
         try {
-            BlockingQueue<Event> queue = new LinkedBlockingQueue<>();
+            BlockingQueue<Event> queue = new LinkedBlockingQueue<>(MAX_EVENTS);
             events = queue;
             alarm = null;
             channel = connection.newChannel();
@@ -141,7 +144,12 @@ final class ExchangePublisher implements Destination, AutoCloseable {
         boolean refused = false;
         while (!published.isEmpty()) {
             switch (events.poll(CONFIRM_WAIT.toNanos(), TimeUnit.NANOSECONDS)) {
-                case null -> reportDelay();
+                case null -> {
+                    if (!channel.isOpen()) {
+                        throw channel.getCloseReason();
+                    }
+                    reportDelay();
+                }
                 case Closed closed -> throw closed.signal();
                 case Returned message -> returned.add(message.id());
                 case Confirm confirm -> {

@@ -20,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Receives a queue's messages into a buffer. While the buffer is full, the connection is not read. */
 final class QueueConsumer implements AutoCloseable {
     private static final int MAX_BUFFERED_BYTES = 8 << 20;
+    private static final int MIN_MESSAGE_BYTES = 1 << 10;
     private static final Duration COUNT_INTERVAL = Duration.ofSeconds(2);
 
     private final Definition definition;
@@ -35,7 +36,7 @@ final class QueueConsumer implements AutoCloseable {
 
     record Received(long tag, InboundMessage message) {
         int cost() {
-            return Math.min(message.size(), MAX_BUFFERED_BYTES);
+            return Math.clamp(message.size(), MIN_MESSAGE_BYTES, MAX_BUFFERED_BYTES);
         }
     }
 

@@ -23,6 +23,7 @@ import java.util.SequencedSet;
 /** Copies a queue into the stream at least once: a delivery is acknowledged after the stream has stored it. */
 public final class RabbitIn implements Connector {
     private static final int MAX_PREFETCH = 1_000;
+    private static final int ROUNDS_PER_STREAM_CHECK = 64;
     private static final Duration POLL_WAIT = Duration.ofMillis(500);
 
     @Override
@@ -79,6 +80,11 @@ public final class RabbitIn implements Connector {
                 queue.checkOpen();
                 try {
                     context.progress().lag(queue.lag());
+                    if (round % ROUNDS_PER_STREAM_CHECK == 0
+                            && !writer.currentStream().equals(writer.stream())) {
+                        // The stream was created again, and loop detection needs its new identity.
+                        return;
+                    }
                     // A retry sends only the first message, so that the later ones are not stored again and again.
                     batch.store(failures == 0 ? MAX_PREFETCH : 1);
                     context.progress().running();

@@ -285,10 +285,8 @@ public final class StreamReader implements AutoCloseable {
         try {
             while (!context.stop().await(interval)) {
                 try {
-                    if (!held.isEmpty()) {
-                        held.values().forEach(subject -> broker.send(subject, "+WPI"));
-                        reportLag(consumer.info());
-                    }
+                    held.values().forEach(subject -> broker.send(subject, "+WPI"));
+                    reportLag(consumer.info());
                 } catch (ConnectorException unavailable) {
                     // The connector's thread meets the same failure and reports it.
                 }

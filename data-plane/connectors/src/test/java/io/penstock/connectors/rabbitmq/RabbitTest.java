@@ -1,0 +1,391 @@
+package io.penstock.connectors.rabbitmq;
+
+import static io.penstock.connectors.stream.TestingStream.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.GetResponse;
+import com.rabbitmq.client.LongString;
+import io.nats.client.api.MessageInfo;
+import io.penstock.connectorapi.Cause;
+import io.penstock.connectorapi.ConnectorSecrets;
+import io.penstock.connectorapi.ConnectorType;
+import io.penstock.connectorapi.Definition;
+import io.penstock.connectors.spi.Remote;
+import io.penstock.connectors.spi.StopSignal;
+import io.penstock.connectors.stream.TestingCertificate;
+import io.penstock.connectors.stream.TestingStream;
+import io.penstock.testkit.RabbitProcess;
+import io.penstock.testkit.ServerProcess;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("connectors")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class RabbitTest {
+    private static final String DEFINITIONS = """
+            {"vhosts": [{"name": "/"}],
+             "users": [{"name": "app", "password": "hidden", "tags": ""}, {"name": "idle", "password": "hidden", "tags": ""}],
+             "permissions": [{"user": "app", "vhost": "/", "configure": ".*", "read": ".*", "write": ".*"},
+                             {"user": "idle", "vhost": "/", "configure": "", "read": "", "write": ""}]}
+            """;
+
+    private static int tlsPort;
+    private static TestingCertificate certificate;
+
+    @AutoClose
+    private static RabbitProcess rabbit;
+
+    @AutoClose
+    private static ServerProcess broker;
+
+    @AutoClose
+    private TestingStream stream;
+
+    @AutoClose("abort")
+    private Connection connection;
+
+    private Channel channel;
+
+    /** Of the test's queue, and of the topic exchange that routes everything to it. */
+    private String name;
+
+    private List<String> hosts;
+    private String vhost = "/";
+    private String user = "app";
+    private boolean deduplicate;
+
+    @BeforeAll
+    static void startServers(@TempDir Path folder) throws Exception {
+        broker = TestingStream.startBroker(folder.resolve("broker"));
+        certificate = TestingCertificate.create(folder);
+        tlsPort = ServerProcess.freePort();
+        rabbit = RabbitProcess.start(
+                folder.resolve("rabbit"),
+                String.join(
+                        "\n",
+                        "load_definitions = " + Files.writeString(folder.resolve("definitions.json"), DEFINITIONS),
+                        "listeners.ssl.1 = 127.0.0.1:" + tlsPort,
+                        "ssl_options.certfile = "
+                                + Files.writeString(folder.resolve("peer.pem"), certificate.certificate()),
+                        "ssl_options.keyfile = " + Files.writeString(folder.resolve("peer.key"), certificate.key())));
+    }
+
+    @BeforeEach
+    void declare() throws Exception {
+        stream = new TestingStream(broker);
+        name = stream.name;
+        hosts = List.of("peer.test:" + rabbit.port());
+        connect();
+        channel.queueDeclare(name, true, false, false, null);
+        channel.exchangeDeclare(name, "topic", true);
+        channel.queueBind(name, name, "#");
+    }
+
+    @Test
+    void mapsAMessageInAndOutAgainWithoutLooping() throws Exception {
+        String witness = channel.queueDeclare().getQueue();
+        channel.queueBind(witness, name, name + ".#");
+        byte[] binary = {0, -1, '\n'};
+        AMQP.BasicProperties sent = new AMQP.BasicProperties.Builder()
+                .contentType("text/plain")
+                .correlationId("grüße")
+                .messageId("m1")
+                .priority(3)
+                .userId("app")
+                .timestamp(Date.from(Instant.ofEpochSecond(1_700_000_000)))
+                .headers(Map.of("binary", binary, "table", Map.of("a", List.of(1, "b"))))
+                .build();
+        channel.basicPublish(name, "a b..*.ü", sent, binary);
+        runIn();
+        runOut();
+        await(() -> stream.progress.skipped.get() == 1);
+        stream.awaitDrained();
+
+        assertThat(stream.count(name)).isEqualTo(1);
+        MessageInfo stored = stream.message(name, 1);
+        assertThat(stored.getSubject()).isEqualTo(name + ".a%20b.%.%2A.%C3%BC");
+        assertThat(stored.getHeaders().getFirst("table")).isEqualTo("{\"a\":[1,\"b\"]}");
+        assertThat(stored.getHeaders().getFirst("Penstock-Amqp-User-Id")).isEqualTo("app");
+        GetResponse copy = channel.basicGet(witness, true);
+        assertThat(copy.getBody()).isEqualTo(binary);
+        assertThat(((LongString) copy.getProps().getHeaders().get("binary")).getBytes())
+                .isEqualTo(binary);
+        assertThat(copy.getProps().builder().headers(null).build())
+                .isEqualTo(sent.builder()
+                        .headers(null)
+                        .userId(null)
+                        .deliveryMode(2)
+                        .build());
+    }
+
+    @Test
+    void dropsRepeatedIdsWhenAsked() throws Exception {
+        deduplicate = true;
+        for (String id : List.of("a", "a", "b")) {
+            channel.basicPublish(
+                    name, id, new AMQP.BasicProperties.Builder().messageId(id).build(), new byte[1]);
+        }
+        runIn();
+        assertThat(stream.message(name, 2).getSubject()).isEqualTo(name + ".b");
+    }
+
+    @Test
+    void aMessageThatTheStreamRefusesStallsAndOthersAreNotRepeated() throws Exception {
+        redeclareQueue(Map.of("x-queue-type", "quorum", "x-delivery-limit", 0));
+        stream.limit("'max_msg_size':500,");
+        enqueue(1, 1_000, 1);
+        runIn();
+        assertThat(stream.awaitFailure(Cause.MESSAGE)).hasMessageContaining("size exceeds");
+        stream.limit("");
+        await(() -> stream.progress.copied.get() >= 3 && stream.progress.lag == 0);
+        assertThat(stream.count(name)).isEqualTo(3);
+    }
+
+    @Test
+    void aRefusedMessageBecomesADeadLetterAndAnOversizedOneStaysInTheQueue() throws Exception {
+        stream.onError = Definition.OnError.DEAD_LETTER;
+        stream.limit("'max_msg_size':500,");
+        enqueue(1_000, 1, RabbitConnection.MAX_BODY_BYTES + 1);
+        runIn();
+        assertThat(stream.awaitFailure(Cause.MESSAGE)).hasMessageContaining("too large");
+        stream.stopConnectors();
+        assertThat(stream.message(stream.deadLetters(), 1).getData()).hasSize(1_000);
+        assertThat(stream.message(name, 1).getData()).hasSize(1);
+        await(() -> channel.messageCount(name) == 1);
+    }
+
+    @Test
+    void aQueueIsNotReadBeyondTheBuffer() throws Exception {
+        enqueue(3 << 20, 3 << 20, 3 << 20, 3 << 20);
+        Remote remote = remote(ConnectorType.RABBITMQ_IN);
+        try (RabbitConnection own = RabbitConnection.open(remote, new StopSignal());
+                QueueConsumer queue = new QueueConsumer(own, remote.definition())) {
+            queue.start(1_000);
+            List<QueueConsumer.Received> taken = new ArrayList<>();
+            await(() -> {
+                queue.takeInto(taken, Duration.ZERO);
+                return taken.size() >= 2;
+            });
+            queue.takeInto(taken, Duration.ofMillis(500));
+            assertThat(taken).hasSize(2);
+            queue.ack(taken.getFirst());
+            queue.takeInto(taken, Duration.ofMinutes(1));
+            assertThat(taken).hasSize(3);
+        }
+    }
+
+    @Test
+    void anUnroutableMessageStaysUntilItHasAQueue() throws Exception {
+        channel.queueUnbind(name, name, "#");
+        channel.queueBind(name, name, "*.known");
+        stream.publish("known", "1");
+        stream.publish("unknown", "2");
+        stream.publish("known", "3");
+        runOut();
+        assertThat(stream.awaitFailure(Cause.MESSAGE)).hasMessageContainingAll("Message 2", "no queue");
+        channel.queueBind(name, name, "*.unknown");
+        stream.awaitDrained();
+        assertThat(dequeue(name)).containsExactlyInAnyOrder("1", "2", "3");
+    }
+
+    @Test
+    void onlyTheMessagesThatRabbitCannotTakeBecomeDeadLetters() throws Exception {
+        stream.onError = Definition.OnError.DEAD_LETTER;
+        stream.publish("a", "first", "CC: elsewhere");
+        stream.publish("a", "closes the channel", "Penstock-Amqp-Expiration: never");
+        stream.publish("a".repeat(256), "long routing key");
+        stream.publish("a", "bad priority", "Penstock-Amqp-Priority: 256");
+        stream.publish("a", "last");
+        runOut();
+        stream.awaitDrained();
+        assertThat(dequeue(name)).containsOnly("first", "last");
+        assertThat(stream.count(stream.deadLetters())).isEqualTo(3);
+    }
+
+    @Test
+    void aFullQueueLosesNothing() throws Exception {
+        redeclareQueue(Map.of("x-max-length", 1, "x-overflow", "reject-publish"));
+        stream.publish("a", "1");
+        stream.publish("a", "2");
+        runOut();
+        stream.awaitFailure(Cause.DESTINATION);
+        List<String> received = dequeue(name);
+        stream.awaitDrained();
+        received.addAll(dequeue(name));
+        assertThat(received).containsExactly("1", "2");
+    }
+
+    @Test
+    void aResourceAlarmIsReportedAndDoesNotPreventAStop() throws Exception {
+        stream.publish("a", "x".repeat(8 << 20));
+        rabbit.control("set_vm_memory_high_watermark", "0");
+        try {
+            runOut();
+            assertThat(stream.awaitFailure(Cause.DESTINATION)).hasMessageContaining("low on memory");
+            stream.stopConnectors();
+            assertThat(stream.progress.everRunning).isFalse();
+            assertThat(stream.consumer("num_ack_pending")).isEqualTo(1);
+        } finally {
+            rabbit.control("set_vm_memory_high_watermark", "0.4");
+        }
+    }
+
+    /** Runs first, because RabbitMQ 3.10 may not recover a quorum queue that was declared just before a kill. */
+    @Order(1)
+    @Test
+    void killingTheBrokerAndRabbitLosesNothingInEitherDirection() throws Exception {
+        String target = name + "-target";
+        channel.queueUnbind(name, name, "#");
+        channel.queueDeclare(target, true, false, false, null);
+        channel.queueBind(target, name, "#");
+        // The limit keeps the inbound connector in the middle of the queue.
+        stream.limit("'max_msgs':150,'discard':'new',");
+        enqueue(IntStream.rangeClosed(1, 300).toArray());
+        runIn();
+        runOut();
+        await(() -> stream.consumer("delivered/stream_seq") > 0);
+        broker.kill();
+        rabbit.kill();
+        broker.start();
+        rabbit.start();
+        await(() -> stream.count(name) > 0);
+        stream.limit("");
+        connect();
+        Set<String> received = ConcurrentHashMap.newKeySet();
+        channel.basicConsume(
+                target, true, (_, delivery) -> received.add(new String(delivery.getBody(), UTF_8)), (String _) -> {});
+        await(() -> received.size() == 300);
+    }
+
+    @Test
+    void aDeniedAddressGetsNoConnection() throws Exception {
+        try (ServerSocketChannel denied = ServerSocketChannel.open()
+                .bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.2"), rabbit.port()))) {
+            denied.configureBlocking(false);
+            runIn();
+            await(() -> stream.progress.everRunning);
+            stream.names.put("peer.test", "127.0.0.2");
+            channel.queueDelete(name);
+            stream.awaitFailure(Cause.NAME_LOOKUP);
+            hosts = List.of("peer.test:" + rabbit.port(), "127.0.0.2:" + rabbit.port());
+            assertTestsFail(Cause.NAME_LOOKUP);
+            assertThat(denied.accept()).isNull();
+        }
+    }
+
+    @Test
+    void theTestVerifiesTlsAndTouchesNoMessage() throws Exception {
+        redeclareQueue(Map.of("x-queue-type", "quorum"));
+        enqueue(1);
+        hosts = List.of("peer.test:" + tlsPort);
+        assertTestsFail(Cause.UNREACHABLE);
+        stream.tls = new Definition.Tls(true, null, null);
+        assertTestsFail(Cause.TLS);
+        stream.tls = new Definition.Tls(true, certificate.certificate(), null);
+        hosts = List.of("other.test:" + tlsPort);
+        assertTestsFail(Cause.TLS);
+        hosts = List.of("unknown.test:" + tlsPort, "peer.test:" + tlsPort);
+        new RabbitIn().test(remote(ConnectorType.RABBITMQ_IN));
+        new RabbitOut().test(remote(ConnectorType.RABBITMQ_OUT));
+        assertThat(channel.basicGet(name, true).getEnvelope().isRedeliver()).isFalse();
+        assertThat(dequeue(name)).isEmpty();
+    }
+
+    @Test
+    void theTestNamesWhatRabbitRefuses() {
+        user = "stranger";
+        assertTestsFail(Cause.LOGIN);
+        user = null;
+        assertTestsFail(Cause.LOGIN);
+        user = "idle";
+        assertTestsFail(Cause.PERMISSION);
+        user = "app";
+        vhost = "missing";
+        assertTestsFail(Cause.NOT_FOUND);
+        vhost = "/";
+        name = "missing";
+        assertTestsFail(Cause.NOT_FOUND);
+    }
+
+    private void assertTestsFail(Cause cause) {
+        Map.of(ConnectorType.RABBITMQ_IN, new RabbitIn(), ConnectorType.RABBITMQ_OUT, new RabbitOut())
+                .forEach((type, connector) -> assertThatThrownBy(() -> connector.test(remote(type)))
+                        .hasFieldOrPropertyWithValue("category", cause)
+                        .hasMessageNotContaining("hidden"));
+    }
+
+    private void connect() throws Exception {
+        ConnectionFactory factory = new ConnectionFactory();
+        factory.setUri("amqp://app:hidden@127.0.0.1:" + rabbit.port());
+        factory.setAutomaticRecoveryEnabled(false);
+        connection = factory.newConnection();
+        channel = connection.createChannel();
+        channel.confirmSelect();
+    }
+
+    private void redeclareQueue(Map<String, Object> arguments) throws IOException {
+        channel.queueDelete(name);
+        channel.queueDeclare(name, true, false, false, arguments);
+        channel.queueBind(name, name, "#");
+    }
+
+    private void enqueue(int... sizes) throws Exception {
+        for (int size : sizes) {
+            channel.basicPublish(
+                    "", name, new AMQP.BasicProperties.Builder().deliveryMode(2).build(), new byte[size]);
+        }
+        channel.waitForConfirmsOrDie();
+    }
+
+    private List<String> dequeue(String queue) throws IOException {
+        List<String> bodies = new ArrayList<>();
+        for (GetResponse next = channel.basicGet(queue, true); next != null; next = channel.basicGet(queue, true)) {
+            bodies.add(new String(next.getBody(), UTF_8));
+        }
+        return bodies;
+    }
+
+    private Remote remote(ConnectorType type) {
+        return stream.remote(
+                type,
+                new Definition.RabbitMq(hosts, vhost, user, name, name, null, deduplicate),
+                null,
+                new ConnectorSecrets("hidden", null, null, null, null));
+    }
+
+    private void runIn() throws InterruptedException {
+        stream.run(new RabbitIn(), remote(ConnectorType.RABBITMQ_IN));
+    }
+
+    private void runOut() throws InterruptedException {
+        stream.run(new RabbitOut(), remote(ConnectorType.RABBITMQ_OUT));
+    }
+}

@@ -1,0 +1,290 @@
+package io.penstock.connectors.webhook;
+
+import static io.penstock.connectors.stream.TestingStream.await;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.Headers;
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
+import com.sun.net.httpserver.HttpsServer;
+import io.penstock.connectorapi.Cause;
+import io.penstock.connectorapi.ConnectorSecrets;
+import io.penstock.connectorapi.ConnectorType;
+import io.penstock.connectorapi.Definition;
+import io.penstock.connectors.spi.ConnectorContext;
+import io.penstock.connectors.spi.PemTls;
+import io.penstock.connectors.spi.Remote;
+import io.penstock.connectors.stream.StreamReader;
+import io.penstock.connectors.stream.TestingCertificate;
+import io.penstock.connectors.stream.TestingStream;
+import io.penstock.egress.WebhookSignature;
+import io.penstock.testkit.ServerProcess;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import javax.net.ssl.SSLParameters;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("connectors")
+class WebhookOutTest {
+    private static final byte[] KEY = "0123456789abcdef0123456789abcdef".getBytes(UTF_8);
+
+    @AutoClose
+    private static ServerProcess broker;
+
+    @AutoClose
+    private TestingStream stream;
+
+    private final List<Request> requests = new CopyOnWriteArrayList<>();
+    private final CompletableFuture<Integer> released = new CompletableFuture<>();
+    private volatile Function<String, Integer> status = _ -> 204;
+    private HttpServer server;
+    private int port;
+    private String tlsKey;
+
+    private record Request(String uri, Headers headers, String body) {}
+
+    @BeforeAll
+    static void startBroker(@TempDir Path folder) {
+        broker = TestingStream.startBroker(folder);
+    }
+
+    @BeforeEach
+    void start() throws Exception {
+        stream = new TestingStream(broker);
+        port = ServerProcess.freePort();
+        serve(HttpServer.create());
+    }
+
+    @AfterEach
+    void stop() {
+        released.complete(204);
+        server.stop(0);
+    }
+
+    @Test
+    void passesOnThePauseThatTheEndpointAsksFor() throws Exception {
+        status = _ -> 429;
+        publish(1);
+        ConnectorContext context = stream.context(remote("http://peer.test", 1));
+        try (Endpoint endpoint = new Endpoint(context.remote());
+                StreamReader reader = StreamReader.open(context)) {
+            WebhookSender sender = new WebhookSender(context, endpoint);
+            sender.connect();
+            reader.pull(1, Duration.ofMinutes(1));
+            assertThatThrownBy(() -> sender.send(reader)).hasMessageContaining("429");
+            assertThat(sender.retryAfter()).hasSeconds(1);
+        }
+    }
+
+    @Test
+    void postsASignedRequestWhoseOwnHeadersAPublisherCannotSet() throws Exception {
+        stream.publish(
+                "köln",
+                "grüße",
+                "content-type: text/plain",
+                "Authorization: forged",
+                "Penstock-Id: forged",
+                "City: Köln");
+        run(1);
+        stream.awaitDrained();
+
+        assertThat(bodies()).containsExactly("grüße");
+        assertThat(requests.getFirst().uri()).isEqualTo("/hook?token=hidden");
+        Headers headers = requests.getFirst().headers();
+        assertThat(headers.get("Host")).containsExactly("peer.test:" + port);
+        assertThat(headers.get("Content-Type")).containsExactly("text/plain");
+        assertThat(headers.get("Authorization")).containsExactly("Bearer hidden");
+        assertThat(headers.get("Penstock-Header-Authorization")).containsExactly("forged");
+        assertThat(headers.get("Penstock-Header")).containsExactly("City=K%C3%B6ln");
+        assertThat(headers.get("Penstock-Subject")).containsExactly(stream.name + ".k%C3%B6ln");
+        assertThat(headers.get("Penstock-Id")).isEqualTo(headers.get("webhook-id"));
+        Mac mac = Mac.getInstance("HmacSHA256");
+        mac.init(new SecretKeySpec(KEY, "HmacSHA256"));
+        String signed = headers.getFirst("webhook-id") + "." + headers.getFirst("webhook-timestamp") + ".grüße";
+        assertThat(headers.getFirst("webhook-signature"))
+                .isEqualTo("v1," + Base64.getEncoder().encodeToString(mac.doFinal(signed.getBytes(UTF_8))));
+    }
+
+    @Test
+    void retriesOnlyTheFailedMessageAndKeepsTheOrder() throws Exception {
+        status = _ -> requests.size() == 2 ? 503 : 200;
+        publish(3);
+        run(1);
+        stream.awaitDrained();
+        assertThat(bodies()).containsExactly("1", "2", "2", "3");
+        await(() -> stream.progress.lag == 0);
+    }
+
+    @Test
+    void anEndpointSlowerThanAckWaitGetsNoRepeatsAndNoMoreThanItsConcurrency() throws Exception {
+        stream.ackWait = Duration.ofSeconds(1);
+        status = _ -> released.join();
+        publish(6);
+        run(4);
+        await(() -> requests.size() >= 4);
+        Instant overdue = Instant.now().plus(stream.ackWait.multipliedBy(2));
+        await(() -> Instant.now().isAfter(overdue));
+        assertThat(requests).hasSize(4);
+        released.complete(200);
+        stream.awaitDrained();
+        assertThat(bodies()).hasSize(6).doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aRefusedMessageStallsUntilItIsDeleted() throws Exception {
+        status = body -> body.equals("2") ? 422 : 200;
+        publish(3);
+        run(1);
+        assertThat(stream.awaitFailure(Cause.MESSAGE)).hasMessageContainingAll("Message 2", "422");
+        assertThat(bodies()).doesNotContain("3");
+        stream.call("STREAM.MSG.DELETE." + stream.name, "{'seq':2}");
+        stream.awaitDrained();
+        assertThat(bodies()).containsOnlyOnce("1", "3");
+    }
+
+    @Test
+    void aRefusedMessageBecomesADeadLetter() throws Exception {
+        stream.onError = Definition.OnError.DEAD_LETTER;
+        status = body -> body.equals("2") ? 400 : 200;
+        publish(3);
+        run(1);
+        stream.awaitDrained();
+        assertThat(bodies()).containsExactly("1", "2", "3");
+        assertThat(stream.message(stream.deadLetters(), 1).getHeaders().getFirst("Penstock-Dead-Detail"))
+                .isEqualTo("the endpoint answered 400");
+    }
+
+    @Test
+    void aFailingEndpointIsNeverRunningAndOnlyOneBatchIsHeld() throws Exception {
+        status = _ -> 500;
+        publish(40);
+        run(1);
+        await(() -> requests.size() >= 2);
+        assertThat(stream.progress.everRunning).isFalse();
+        assertThat(stream.progress.lag).isEqualTo(40);
+        assertThat(stream.consumer("delivered/consumer_seq")).isLessThanOrEqualTo(16);
+    }
+
+    @Test
+    void aDeadEndpointIsNotRunningEvenWithoutMessages() throws Exception {
+        server.stop(0);
+        run(1);
+        stream.awaitFailure(Cause.UNREACHABLE);
+        assertThat(stream.progress.everRunning).isFalse();
+    }
+
+    @Test
+    void aDeniedAddressGetsNoConnectionByRedirectOrByANewLookUp() throws Exception {
+        try (ServerSocketChannel denied =
+                ServerSocketChannel.open().bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.2"), port))) {
+            denied.configureBlocking(false);
+            status = _ -> 303;
+            publish(1);
+            run(1);
+            assertThat(stream.awaitFailure(Cause.DESTINATION)).hasMessageContaining("Redirects are not followed");
+            stream.names.put("peer.test", "127.0.0.2");
+            server.stop(0);
+            stream.awaitFailure(Cause.NAME_LOOKUP);
+            assertThatThrownBy(() -> new WebhookOut().test(remote("http://127.0.0.2", 1)))
+                    .hasFieldOrPropertyWithValue("category", Cause.ADDRESS_DENIED);
+            assertThat(denied.accept()).isNull();
+        }
+    }
+
+    @Test
+    void theTestNamesTheCause(@TempDir Path folder) throws Exception {
+        TestingCertificate own = TestingCertificate.create(folder);
+        HttpsServer secure = HttpsServer.create();
+        secure.setHttpsConfigurator(
+                new HttpsConfigurator(PemTls.parse(own.certificate(), own.certificate(), own.key())
+                        .sslContext()) {
+                    @Override
+                    public void configure(HttpsParameters parameters) {
+                        SSLParameters ssl = getSSLContext().getDefaultSSLParameters();
+                        ssl.setNeedClientAuth(true);
+                        parameters.setSSLParameters(ssl);
+                    }
+                });
+        server.stop(0);
+        serve(secure);
+        assertTestFails("https://unknown.test", Cause.NAME_LOOKUP);
+        assertTestFails("https://peer.test", Cause.TLS);
+        stream.tls = new Definition.Tls(true, own.certificate(), own.certificate());
+        tlsKey = own.key();
+        assertTestFails("https://other.test", Cause.TLS);
+        new WebhookOut().test(remote("https://peer.test", 1));
+        assertThat(requests.getFirst().headers().getFirst("Penstock-Test")).isEqualTo("true");
+        Map.of(401, Cause.LOGIN, 403, Cause.PERMISSION, 404, Cause.NOT_FOUND).forEach((code, cause) -> {
+            status = _ -> code;
+            assertTestFails("https://peer.test", cause);
+        });
+    }
+
+    private void assertTestFails(String origin, Cause cause) {
+        assertThatThrownBy(() -> new WebhookOut().test(remote(origin, 1)))
+                .hasFieldOrPropertyWithValue("category", cause)
+                .hasMessageNotContaining("hidden");
+    }
+
+    private void serve(HttpServer unbound) throws IOException {
+        server = unbound;
+        server.bind(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), port), 0);
+        server.setExecutor(Thread::startVirtualThread);
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
+                requests.add(new Request(exchange.getRequestURI().toString(), exchange.getRequestHeaders(), body));
+                exchange.getResponseHeaders().add("Location", "http://127.0.0.2:" + port + "/");
+                exchange.getResponseHeaders().add("Retry-After", "1");
+                exchange.sendResponseHeaders(status.apply(body), -1);
+            }
+        });
+        server.start();
+    }
+
+    private Remote remote(String schemeAndHost, int concurrency) {
+        String origin = schemeAndHost + ":" + port;
+        return stream.remote(
+                ConnectorType.WEBHOOK_OUT,
+                null,
+                new Definition.Webhook(origin, concurrency),
+                new ConnectorSecrets(
+                        null, tlsKey, "Bearer hidden", origin + "/hook?token=hidden", WebhookSignature.secret(KEY)));
+    }
+
+    private void run(int concurrency) throws InterruptedException {
+        stream.run(new WebhookOut(), remote("http://peer.test", concurrency));
+    }
+
+    private void publish(int count) throws InterruptedException {
+        for (int i = 1; i <= count; i++) {
+            stream.publish("a", Integer.toString(i));
+        }
+    }
+
+    private List<String> bodies() {
+        return requests.stream().map(Request::body).toList();
+    }
+}
