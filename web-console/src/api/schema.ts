@@ -1272,6 +1272,346 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/accounts/{account}/schema-registry/compatibility/subjects/{subject}/versions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Test whether a schema may be the next version */
+        post: operations["checkSchemaCompatibility"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/schema-registry/compatibility/subjects/{subject}/versions/{version}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Test a schema against one version */
+        post: operations["checkVersionCompatibility"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/schema-registry/config": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get the account's compatibility */
+        get: operations["getRegistryConfig"];
+        /** Set the account's compatibility */
+        put: operations["setRegistryConfig"];
+        post?: never;
+        /** Reset the account's compatibility */
+        delete: operations["resetRegistryConfig"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/schema-registry/config/{subject}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a schema name's compatibility */
+        get: operations["getRegistrySubjectConfig"];
+        /** Set a schema name's compatibility */
+        put: operations["setRegistrySubjectConfig"];
+        post?: never;
+        /** Reset a schema name's compatibility */
+        delete: operations["resetRegistrySubjectConfig"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/schema-registry/mode": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get the account's mode */
+        get: operations["getRegistryMode"];
+        /** Set the account's mode */
+        put: operations["setRegistryMode"];
+        post?: never;
+        /** Reset the account's mode */
+        delete: operations["resetRegistryMode"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/schema-registry/mode/{subject}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a schema name's mode */
+        get: operations["getRegistrySubjectMode"];
+        /** Set a schema name's mode */
+        put: operations["setRegistrySubjectMode"];
+        post?: never;
+        /** Reset a schema name's mode */
+        delete: operations["resetRegistrySubjectMode"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/schema-registry/schemas": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List up to 1,000 versions with their schemas */
+        get: operations["listRegistrySchemas"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/schema-registry/schemas/ids/{id}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a schema by its id */
+        get: operations["getRegistrySchema"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/schema-registry/schemas/ids/{id}/schema": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a schema's text by its id */
+        get: operations["getRegistrySchemaText"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/schema-registry/schemas/ids/{id}/subjects": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the names that have a schema */
+        get: operations["listRegistrySchemaSubjects"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/schema-registry/schemas/ids/{id}/versions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the versions that have a schema */
+        get: operations["listRegistrySchemaVersions"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/schema-registry/schemas/types": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the schema types */
+        get: operations["listRegistryTypes"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/schema-registry/subjects": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List schema names */
+        get: operations["listRegistrySubjects"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/schema-registry/subjects/{subject}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Find the version that has a schema
+         * @description Answers once the bound streams have the version, or with 503 after 5 s.
+         */
+        post: operations["lookUpSchema"];
+        /** Delete all versions of a schema name, and its settings */
+        delete: operations["deleteRegistrySubject"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/schema-registry/subjects/{subject}/versions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the version numbers of a schema name */
+        get: operations["listRegistryVersions"];
+        put?: never;
+        /**
+         * Register a schema
+         * @description A repeat returns the same version. An incompatible schema gets 409. Answers once the bound streams have the version, or with 503 after 5 s.
+         */
+        post: operations["registerSchema"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/schema-registry/subjects/{subject}/versions/{version}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a version by its number, or `latest` */
+        get: operations["getRegistryVersion"];
+        put?: never;
+        post?: never;
+        /** Delete a version */
+        delete: operations["deleteRegistryVersion"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/schema-registry/subjects/{subject}/versions/{version}/referencedby": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the ids of the schemas that refer to a version */
+        get: operations["listRegistryReferrers"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/schema-registry/subjects/{subject}/versions/{version}/schema": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a version's text */
+        get: operations["getRegistryVersionText"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/schemas": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List schema names with their latest versions and bound streams */
+        get: operations["listSchemas"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/accounts/{account}/signing-key-groups": {
         parameters: {
             query?: never;
@@ -2059,6 +2399,27 @@ export interface paths {
         post?: never;
         /** Cancel a schedule */
         delete: operations["cancelSchedule"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/schema-bindings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a stream's schema bindings and recent violations */
+        get: operations["getSchemaBindings"];
+        /**
+         * Replace a stream's schema bindings
+         * @description Waits up to 5 s for the stream; see `state`. A dry run checks the last 100 stored messages, and also needs `messages:read`.
+         */
+        put: operations["putSchemaBindings"];
+        post?: never;
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -6690,7 +7051,7 @@ export interface components {
             max_bytes: number | null;
         };
         /** @enum {string} */
-        FindingKind: "ack_wait_too_short" | "redelivery_storm" | "no_max_deliver" | "no_dead_letters" | "abandoned_consumer" | "dropping_unread" | "refused_publishes" | "no_byte_limit" | "memory_in_production" | "one_replica_in_production" | "no_replica_to_spare" | "edge_site_flapping" | "credential_unused" | "credential_expiring" | "dead_letters_waiting" | "dead_letters_refused" | "origin_stalled" | "edge_site_disconnected" | "connector_stalled" | "snapshot_failed" | "archive_full";
+        FindingKind: "ack_wait_too_short" | "redelivery_storm" | "no_max_deliver" | "no_dead_letters" | "abandoned_consumer" | "dropping_unread" | "refused_publishes" | "no_byte_limit" | "memory_in_production" | "one_replica_in_production" | "no_replica_to_spare" | "edge_site_flapping" | "credential_unused" | "credential_expiring" | "dead_letters_waiting" | "dead_letters_refused" | "origin_stalled" | "edge_site_disconnected" | "connector_stalled" | "snapshot_failed" | "archive_full" | "schema_violations";
         /** @description What a finding or an alert is about. */
         FindingTarget: {
             /** @enum {string} */
@@ -8487,6 +8848,13 @@ export interface components {
                 [key: string]: unknown;
             };
             invalid_parameters?: components["schemas"]["InvalidParameter"][];
+            /**
+             * Format: int64
+             * @description Only from the schema registry: the code of Confluent's API.
+             */
+            error_code?: number;
+            /** @description Only from the schema registry: the same as `detail`. */
+            message?: string;
         };
         Project: {
             /** @example proj_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
@@ -8738,6 +9106,96 @@ export interface components {
             websocket_urls: string[];
             leaf_urls: string[];
         };
+        RegistryCompatibility: {
+            is_compatible: boolean;
+            /** @description The reasons, each with the version and the path. */
+            messages: string[];
+        };
+        RegistryConfig: {
+            /** @enum {string} */
+            compatibilityLevel: "NONE" | "BACKWARD" | "BACKWARD_TRANSITIVE" | "FORWARD" | "FORWARD_TRANSITIVE" | "FULL" | "FULL_TRANSITIVE";
+            /** @enum {string} */
+            compatibilityPolicy: "STRICT" | "LENIENT";
+        };
+        /** @description A field that is left out keeps its value. */
+        RegistryConfigUpdate: {
+            /** @enum {string} */
+            compatibility?: "NONE" | "BACKWARD" | "BACKWARD_TRANSITIVE" | "FORWARD" | "FORWARD_TRANSITIVE" | "FULL" | "FULL_TRANSITIVE";
+            /** @enum {string} */
+            compatibilityPolicy?: "STRICT" | "LENIENT";
+        };
+        RegistryMode: {
+            /** @enum {string} */
+            mode: "READWRITE" | "READONLY" | "IMPORT";
+        };
+        RegistryNames: string[];
+        /** Format: int64 */
+        RegistryNumber: number;
+        RegistryNumbers: number[];
+        RegistryReference: {
+            /** @description The Avro type, Protobuf import or JSON `$ref` that it resolves. */
+            name: string;
+            subject: string;
+            /**
+             * Format: int64
+             * @description -1 means the version that is the latest now.
+             */
+            version: number;
+        };
+        RegistrySchema: {
+            /** @enum {string} */
+            schemaType: "AVRO" | "PROTOBUF" | "JSON";
+            schema: string;
+            references: components["schemas"]["RegistryReference"][];
+        };
+        RegistrySchemaInput: {
+            /** @description The text. Protobuf may also be a file descriptor in base64. */
+            schema: string;
+            /**
+             * @description Left out: `AVRO`.
+             * @enum {string}
+             */
+            schemaType?: "AVRO" | "PROTOBUF" | "JSON";
+            references?: components["schemas"]["RegistryReference"][];
+            /**
+             * Format: int64
+             * @description For the mode `IMPORT`.
+             */
+            id?: number;
+            /**
+             * Format: int64
+             * @description For the mode `IMPORT`.
+             */
+            version?: number;
+            /** @description Refused unless it is empty. */
+            ruleSet?: unknown;
+        };
+        RegistrySubjectVersion: {
+            subject: string;
+            /** Format: int64 */
+            version: number;
+        };
+        RegistrySubjectVersions: components["schemas"]["RegistrySubjectVersion"][];
+        /** @description The schema itself, not quoted. For Protobuf this is not JSON. */
+        RegistryText: unknown;
+        RegistryVersion: {
+            subject: string;
+            /** Format: int64 */
+            version: number;
+            /** Format: int64 */
+            id: number;
+            /** @enum {string} */
+            schemaType: "AVRO" | "PROTOBUF" | "JSON";
+            schema: string;
+            references: components["schemas"]["RegistryReference"][];
+            /**
+             * Format: int64
+             * @description When it was registered, in milliseconds since 1970.
+             */
+            ts: number;
+            deleted: boolean;
+        };
+        RegistryVersions: components["schemas"]["RegistryVersion"][];
         /** @description Stored messages that the change removes at once and for good. They are counted at the time of the dry run. */
         Removal: {
             /**
@@ -9011,6 +9469,119 @@ export interface components {
             effective_at: string;
             /** @description What has to be lowered before then. */
             excess: components["schemas"]["Excess"][];
+        };
+        /** @description Answers have every field. */
+        SchemaBinding: {
+            /**
+             * @description The subjects to check, before the stream's transform. Filters must not overlap.
+             * @example orders.*.created
+             */
+            filter: string;
+            /** @description A schema name of the account's registry. */
+            schema: string;
+            /** @description For plain messages without `Penstock-Schema-Id`: a version's number, or `latest` (the default). */
+            version?: string;
+            /** @description For plain Protobuf messages: the message's full name. Left out: the first message. */
+            message_type?: string | null;
+            /**
+             * @description Left out: `plain`.
+             * @enum {string}
+             */
+            framing?: "plain" | "confluent";
+            /**
+             * @description Left out: `reject`.
+             * @enum {string}
+             */
+            mode?: "off" | "warn" | "reject";
+        };
+        SchemaBindings: {
+            stream: string;
+            bindings: components["schemas"]["SchemaBinding"][];
+            /**
+             * @description The stream has these bindings only in the state `synced`.
+             * @enum {string}
+             */
+            state: "pending" | "synced" | "failed" | "conflict" | "no_stream";
+            /** @description Why the state is not `synced`. */
+            reason: string | null;
+            /** @description For a mirror: the stream whose bindings it holds for its promotion. */
+            origin: string | null;
+            /** @description Null when the stream has never been bound or does not answer. */
+            checks: components["schemas"]["SchemaChecks"] | null;
+            etag: components["schemas"]["ETag"];
+        };
+        SchemaBindingsInput: {
+            /** @description Replaces all bindings. An empty list removes them. */
+            bindings: components["schemas"]["SchemaBinding"][];
+        };
+        /** @description How the last 100 stored messages fit the bindings, whatever their modes. */
+        SchemaBindingsTrial: {
+            /** Format: int64 */
+            examined: number;
+            /**
+             * Format: int64
+             * @description Those that a filter matched.
+             */
+            checked: number;
+            /** @description Newest first. */
+            violations: components["schemas"]["SchemaViolation"][];
+            warnings: string[];
+        };
+        /** @description What the stream's present leader has checked. */
+        SchemaChecks: {
+            /** Format: uint64 */
+            checked: string;
+            /** Format: uint64 */
+            rejected: string;
+            /** Format: uint64 */
+            warned: string;
+            /** @description The last 20, newest first. */
+            violations: components["schemas"]["SchemaViolation"][];
+        };
+        /** @description A schema name with its latest version. */
+        SchemaSummary: {
+            name: string;
+            /** @enum {string} */
+            schema_type: "AVRO" | "PROTOBUF" | "JSON";
+            /** Format: int64 */
+            latest_version: number;
+            /** Format: int64 */
+            latest_id: number;
+            /**
+             * Format: int64
+             * @description How many versions are not deleted.
+             */
+            versions: number;
+            /** @enum {string} */
+            compatibility: "NONE" | "BACKWARD" | "BACKWARD_TRANSITIVE" | "FORWARD" | "FORWARD_TRANSITIVE" | "FULL" | "FULL_TRANSITIVE";
+            /** @description The streams that are bound to it. */
+            streams: string[];
+            /** Format: date-time */
+            updated_at: string;
+        };
+        SchemaSummaryPage: {
+            data: components["schemas"]["SchemaSummary"][];
+            page: components["schemas"]["Page"];
+        };
+        SchemaViolation: {
+            /**
+             * Format: uint64
+             * @description The stored message, in a dry run.
+             */
+            seq: string | null;
+            /** Format: date-time */
+            time: string;
+            subject: string;
+            schema: string;
+            /**
+             * Format: int64
+             * @description 0 when the message names no known version.
+             */
+            version: number;
+            path: string;
+            rule: string;
+            /** @description Whether the message was refused, or in a dry run would be. */
+            rejected: boolean;
         };
         /** @description What users of the group may do. Subject lists left empty allow everything in the account; `$SYS` requests are refused but for the information of the client itself and the connections of its account. */
         ScopeTemplate: {
@@ -10665,6 +11236,8 @@ export interface components {
     parameters: {
         PageSize: number;
         PageAfter: string;
+        RegistryOffset: number;
+        RegistryLimit: number;
         /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
         Csrf: string;
         IfMatch: string;
@@ -13723,6 +14296,924 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    checkSchemaCompatibility: {
+        parameters: {
+            query?: {
+                /** @description A level to use instead of the name's. */
+                compatibility?: string;
+                /** @description A policy to use instead of the name's. */
+                compatibilityPolicy?: string;
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                /** @description A schema name. */
+                subject: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RegistrySchemaInput"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryCompatibility"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    checkVersionCompatibility: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                /** @description A schema name. */
+                subject: string;
+                version: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RegistrySchemaInput"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryCompatibility"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getRegistryConfig: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryConfig"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    setRegistryConfig: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RegistryConfigUpdate"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryConfigUpdate"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    resetRegistryConfig: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryConfig"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getRegistrySubjectConfig: {
+        parameters: {
+            query?: {
+                defaultToGlobal?: boolean;
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                /** @description A schema name. */
+                subject: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryConfig"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    setRegistrySubjectConfig: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                /** @description A schema name. */
+                subject: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RegistryConfigUpdate"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryConfigUpdate"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    resetRegistrySubjectConfig: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                /** @description A schema name. */
+                subject: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryConfig"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getRegistryMode: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryMode"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    setRegistryMode: {
+        parameters: {
+            query?: {
+                /** @description Allows `IMPORT` beside existing versions. */
+                force?: boolean;
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RegistryMode"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryMode"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    resetRegistryMode: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryMode"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getRegistrySubjectMode: {
+        parameters: {
+            query?: {
+                defaultToGlobal?: boolean;
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                /** @description A schema name. */
+                subject: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryMode"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    setRegistrySubjectMode: {
+        parameters: {
+            query?: {
+                /** @description Allows `IMPORT` beside existing versions. */
+                force?: boolean;
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                /** @description A schema name. */
+                subject: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RegistryMode"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryMode"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    resetRegistrySubjectMode: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                /** @description A schema name. */
+                subject: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryMode"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listRegistrySchemas: {
+        parameters: {
+            query?: {
+                subjectPrefix?: string;
+                /** @description Includes deleted versions. */
+                deleted?: boolean;
+                latestOnly?: boolean;
+                offset?: components["parameters"]["RegistryOffset"];
+                limit?: components["parameters"]["RegistryLimit"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryVersions"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getRegistrySchema: {
+        parameters: {
+            query?: {
+                /** @description `serialized` returns Protobuf as a file descriptor in base64. */
+                format?: string;
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistrySchema"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getRegistrySchemaText: {
+        parameters: {
+            query?: {
+                /** @description `serialized` returns Protobuf as a file descriptor in base64. */
+                format?: string;
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryText"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listRegistrySchemaSubjects: {
+        parameters: {
+            query?: {
+                /** @description Includes deleted versions. */
+                deleted?: boolean;
+                offset?: components["parameters"]["RegistryOffset"];
+                limit?: components["parameters"]["RegistryLimit"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryNames"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listRegistrySchemaVersions: {
+        parameters: {
+            query?: {
+                /** @description Includes deleted versions. */
+                deleted?: boolean;
+                offset?: components["parameters"]["RegistryOffset"];
+                limit?: components["parameters"]["RegistryLimit"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                id: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistrySubjectVersions"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listRegistryTypes: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryNames"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listRegistrySubjects: {
+        parameters: {
+            query?: {
+                subjectPrefix?: string;
+                /** @description Includes deleted versions. */
+                deleted?: boolean;
+                deletedOnly?: boolean;
+                offset?: components["parameters"]["RegistryOffset"];
+                limit?: components["parameters"]["RegistryLimit"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryNames"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    lookUpSchema: {
+        parameters: {
+            query?: {
+                /** @description Includes deleted versions. */
+                deleted?: boolean;
+                /** @description `serialized` returns Protobuf as a file descriptor in base64. */
+                format?: string;
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                /** @description A schema name. */
+                subject: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RegistrySchemaInput"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryVersion"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteRegistrySubject: {
+        parameters: {
+            query?: {
+                /** @description Removes for good what is deleted already. */
+                permanent?: boolean;
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                /** @description A schema name. */
+                subject: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryNumbers"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listRegistryVersions: {
+        parameters: {
+            query?: {
+                /** @description Includes deleted versions. */
+                deleted?: boolean;
+                deletedOnly?: boolean;
+                offset?: components["parameters"]["RegistryOffset"];
+                limit?: components["parameters"]["RegistryLimit"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                /** @description A schema name. */
+                subject: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryNumbers"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    registerSchema: {
+        parameters: {
+            query?: {
+                /** @description `serialized` returns Protobuf as a file descriptor in base64. */
+                format?: string;
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                /** @description A schema name. */
+                subject: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RegistrySchemaInput"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryVersion"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getRegistryVersion: {
+        parameters: {
+            query?: {
+                /** @description Includes deleted versions. */
+                deleted?: boolean;
+                /** @description `serialized` returns Protobuf as a file descriptor in base64. */
+                format?: string;
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                /** @description A schema name. */
+                subject: string;
+                version: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryVersion"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteRegistryVersion: {
+        parameters: {
+            query?: {
+                /** @description Removes for good what is deleted already. */
+                permanent?: boolean;
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                /** @description A schema name. */
+                subject: string;
+                version: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryNumber"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listRegistryReferrers: {
+        parameters: {
+            query?: {
+                offset?: components["parameters"]["RegistryOffset"];
+                limit?: components["parameters"]["RegistryLimit"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                /** @description A schema name. */
+                subject: string;
+                version: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryNumbers"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getRegistryVersionText: {
+        parameters: {
+            query?: {
+                /** @description Includes deleted versions. */
+                deleted?: boolean;
+                /** @description `serialized` returns Protobuf as a file descriptor in base64. */
+                format?: string;
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                /** @description A schema name. */
+                subject: string;
+                version: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegistryText"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listSchemas: {
+        parameters: {
+            query?: {
+                /** @description A part of the name, in any case. */
+                q?: string;
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SchemaSummaryPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     listSigningKeyGroups: {
         parameters: {
             query?: {
@@ -15791,6 +17282,69 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getSchemaBindings: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SchemaBindings"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    putSchemaBindings: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SchemaBindingsInput"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SchemaBindings"] | components["schemas"]["SchemaBindingsTrial"];
+                };
             };
             default: components["responses"]["Problem"];
         };

@@ -40,6 +40,8 @@ tags:
 - {name: edge-sites, description: NATS servers of your own that link to an account as leaf nodes.}
 - {name: history}
 - {name: regions}
+- {name: schemas, description: 'The schema registry and the bindings of streams. The routes below `schema-registry` follow
+    Confluent''s API, and also take an API token as the password of Basic authentication.'}
 - {name: sign-in, description: 'Single sign-on, the second factor, and what an organisation requires of sessions.'}
 - {name: snapshots, description: 'Copies of a stream at one moment, kept in its account.'}
 - {name: connectors, description: 'Copying between a stream and Kafka, RabbitMQ or a webhook.'}
@@ -47,6 +49,8 @@ components:
   parameters:
     PageSize: {name: 'page[size]', in: query, schema: {type: integer, format: int64, minimum: 1, maximum: 500, default: 50}}
     PageAfter: {name: 'page[after]', in: query, schema: {type: string, maxLength: 2000}}
+    RegistryOffset: {name: offset, in: query, schema: {type: integer, format: int64}}
+    RegistryLimit: {name: limit, in: query, schema: {type: integer, format: int64}}
     Csrf: {name: X-CSRF-Token, in: header, required: false, description: '`csrf_token` of GET /v1/me; needed with a session cookie,
         ignored with a token.', schema: {type: string}}
     IfMatch: {name: If-Match, in: header, required: false, schema: {type: string, examples: ['"v1"']}}

@@ -38,6 +38,8 @@ Problem:
     params: {type: object, additionalProperties: true, description: 'Values behind the message, by code; `broker_rejected` carries
         `err_code` and `description`.'}
     invalid_parameters: {type: array, items: {$ref: '#/components/schemas/InvalidParameter'}}
+    error_code: {type: integer, format: int64, description: 'Only from the schema registry: the code of Confluent''s API.'}
+    message: {type: string, description: 'Only from the schema registry: the same as `detail`.'}
 
 ErrorCode: {type: string, description: 'Stable code; new ones may be added, none is renamed.'}
 

@@ -3,6 +3,7 @@ package io.penstock.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.platform.web.RegistryPaths;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.BillingSamples;
@@ -178,6 +179,7 @@ class OperationMatrixTest extends ApiTest {
     @Test
     void unknownFieldIs400() {
         assertThat(operations.stream()
+                        .filter(one -> !RegistryPaths.contains(one.path()))
                         .filter(one -> one.definition().has("requestBody"))
                         .filter(one ->
                                 !one.definition().at("/requestBody/content").has("application/octet-stream")))
@@ -410,6 +412,7 @@ class OperationMatrixTest extends ApiTest {
         String out = operation
                 .path()
                 .replace("/me/tokens/{token}", "/me/tokens/" + ids.get("personal"))
+                .replaceAll("(/schema-registry/.*)\\{subject}", "$1orders")
                 .replace("/counters/{subject}", "/counters/s.counter");
         for (Map.Entry<String, String> id : ids.entrySet()) {
             out = out.replace("{" + id.getKey() + "}", id.getValue());

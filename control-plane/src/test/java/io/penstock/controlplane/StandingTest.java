@@ -35,10 +35,12 @@ class StandingTest extends PlanTest {
             + "|closeOrganization|createRevocation|declineOffer|dismissOnboarding"
             + "|cancelSchedule|cancelRedrive|discardDeadLetters|declineStreamOffer"
             + "|check(Advisor|ScopeTemplate)|(dismiss|restore)Finding|kickConnection|stopCollectingEdgeStream"
+            + "|lookUpSchema|check(Schema|Version)Compatibility|resetRegistry.*"
             + "|put(Sso|SignInPolicy)|(start|confirm|verify)SecondFactor");
 
     private static final Pattern ALSO_WHILE_RESTRICTED = Pattern.compile(
-            "(update|rotate).*|(pause|resume|reset|unpin)Consumer|deleteRevocation|redriveDeadLetters|promoteMirror");
+            "registerSchema|setRegistry.*|putSchemaBindings|"
+                    + "(update|rotate).*|(pause|resume|reset|unpin)Consumer|deleteRevocation|redriveDeadLetters|promoteMirror");
 
     private static final Set<String> OF_NO_ORGANISATION = Set.of(
             "logout",

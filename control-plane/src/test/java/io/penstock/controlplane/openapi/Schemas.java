@@ -2,6 +2,7 @@ package io.penstock.controlplane.openapi;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JavaType;
@@ -102,7 +103,7 @@ final class Schemas {
                 out.withArrayProperty("required").add(name);
             }
         }
-        if (schema.input()) {
+        if (schema.input() && !type.isAnnotationPresent(JsonIgnoreProperties.class)) {
             out.put("additionalProperties", false);
         }
         if (!schema.example().isEmpty()) {

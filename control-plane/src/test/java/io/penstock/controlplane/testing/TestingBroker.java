@@ -3,6 +3,7 @@ package io.penstock.controlplane.testing;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.Broker;
 import io.penstock.controlplane.clients.broker.Broker.Node;
@@ -45,6 +46,7 @@ public class TestingBroker implements Broker, Messaging {
         private final NavigableMap<Long, ObjectNode> messages = new TreeMap<>();
         private final Map<String, ObjectNode> consumers = new TreeMap<>();
         private long last;
+        private ObjectNode schemas = JsonNodeFactory.instance.objectNode();
     }
 
     /** Stores a message as a publish would. */
@@ -211,6 +213,7 @@ public class TestingBroker implements Broker, Messaging {
                         .setAll(status(
                                 account,
                                 stream(account, parts[2]).config.path("name").asText()));
+            case "STREAM.SCHEMAS" -> answer.setAll(schemas(stream(account, parts[3]), parts[2], body));
             case "STREAM.SCHEDULES" -> answer.putArray("schedules");
             case "CONSUMER.STATUS", "CONSUMER.REDRIVE" -> consumerStatus(account, parts[2], parts[3], answer);
             case "STREAM.SUBJECTS" -> subjects(stream(account, parts[2]), body, answer);
@@ -258,6 +261,13 @@ public class TestingBroker implements Broker, Messaging {
         consumer(stream(account, stream), consumer);
         answer.putObject("redrive").put("state", "done");
         answer.setAll(status(account, stream + "." + consumer));
+    }
+
+    private static ObjectNode schemas(Stream stream, String verb, ObjectNode body) {
+        if ("SET".equals(verb)) {
+            stream.schemas = body;
+        }
+        return stream.schemas;
     }
 
     private ObjectNode status(String account, String name) {
@@ -318,6 +328,10 @@ public class TestingBroker implements Broker, Messaging {
         if (body.path("num_replicas").asInt() > nodes) {
             throw new Refusal(500, 10074, "replicas > 1 not supported in non-clustered mode");
         }
+    }
+
+    public synchronized void reachable(String account) {
+        unreachable.remove(account);
     }
 
     /** No request of the account is answered from now on. */

@@ -25,7 +25,8 @@ public enum FindingKind {
     EDGE_SITE_DISCONNECTED(Permission.CREDENTIALS_READ, Permission.CREDENTIALS_WRITE),
     CONNECTOR_STALLED(Permission.CONNECTORS_READ, Permission.CONNECTORS_WRITE),
     SNAPSHOT_FAILED(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
-    ARCHIVE_FULL(Permission.STREAMS_READ, Permission.STREAMS_WRITE);
+    ARCHIVE_FULL(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
+    SCHEMA_VIOLATIONS(Permission.STREAMS_READ, Permission.STREAMS_WRITE);
 
     private final Permission read;
     private final Permission write;
@@ -51,7 +52,8 @@ public enum FindingKind {
                 || this == CONNECTOR_STALLED
                 || this == EDGE_SITE_DISCONNECTED
                 || this == SNAPSHOT_FAILED
-                || this == ARCHIVE_FULL;
+                || this == ARCHIVE_FULL
+                || this == SCHEMA_VIOLATIONS;
     }
 
     @JsonValue

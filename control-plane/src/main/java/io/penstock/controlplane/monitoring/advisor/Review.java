@@ -23,8 +23,8 @@ public record Review(List<Entry> entries, Memory memory) {
                     (Entry entry) -> entry.finding().severity())
             .thenComparing(entry -> entry.finding().key());
 
-    /** Three for each consumer and two for each stream of the largest sample. */
-    private static final int MAX_MARKS = 35_000;
+    /** Three for each consumer and each stream of the largest sample. */
+    private static final int MAX_MARKS = 45_000;
 
     /**
      * A finding and its history. {@code dismissal} may be null.
@@ -53,6 +53,7 @@ public record Review(List<Entry> entries, Memory memory) {
                                 facts.deadLetters().holders().contains(stream.name()))
                         .check(trends, verdicts);
                 durability.check(stream, verdicts);
+                SchemaRules.check(stream, thresholds, trends, verdicts);
                 stream.consumers().stream()
                         .filter(ConsumerRules::isDurable)
                         .filter(consumer -> !facts.belongsToConnector(consumer))

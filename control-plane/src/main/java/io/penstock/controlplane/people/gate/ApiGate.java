@@ -7,6 +7,7 @@ import io.penstock.controlplane.platform.tenancy.SignIn;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Public;
 import io.penstock.controlplane.platform.web.RateLimits;
+import io.penstock.controlplane.platform.web.RegistryPaths;
 import io.penstock.controlplane.platform.web.RequestBounds;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
@@ -133,7 +134,10 @@ public class ApiGate {
                     ErrorCode.INVALID_REQUEST, "Send a session cookie or an Authorization header, not both.");
         }
         try {
-            return tokens.authenticate(authorization, new BearerTokens.Origin(request.ip(), request.userAgent()));
+            String bearer = RegistryPaths.contains(routing.normalizedPath())
+                    ? BearerTokens.fromBasic(authorization)
+                    : authorization;
+            return tokens.authenticate(bearer, new BearerTokens.Origin(request.ip(), request.userAgent()));
         } catch (ProblemException refused) {
             // Counted by address, so that guessing costs the guesser its calls.
             limits.anonymous(request.ip(), false);

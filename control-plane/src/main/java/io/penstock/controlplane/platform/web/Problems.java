@@ -1,5 +1,6 @@
 package io.penstock.controlplane.platform.web;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemCode;
 import io.penstock.support.problem.ProblemException;
@@ -30,7 +31,7 @@ public class Problems {
         this.request = request;
     }
 
-    /** The body of a problem answer. */
+    /** The body of a problem answer. The last two members are for the clients of the schema registry. */
     public record Body(
             String type,
             String title,
@@ -41,11 +42,14 @@ public class Problems {
             String requestId,
             boolean retryable,
             Map<String, Object> params,
-            List<ProblemException.InvalidParameter> invalidParameters) {}
+            List<ProblemException.InvalidParameter> invalidParameters,
+            @JsonInclude(JsonInclude.Include.NON_NULL) Object errorCode,
+            @JsonInclude(JsonInclude.Include.NON_NULL) String message) {}
 
     /** Renders without answering, for the store of idempotent answers. */
     public static Body body(ProblemException problem, String path, String requestId) {
         ProblemCode code = problem.code();
+        boolean registry = RegistryPaths.contains(path);
         return new Body(
                 DOCS + code.code(),
                 code.title(),
@@ -56,7 +60,9 @@ public class Problems {
                 requestId,
                 code.retryable(),
                 problem.params(),
-                problem.invalidParameters());
+                problem.invalidParameters(),
+                registry ? problem.params().getOrDefault(RegistryPaths.ERROR_CODE, code.status()) : null,
+                registry ? problem.getMessage() : null);
     }
 
     @ServerExceptionMapper

@@ -68,6 +68,9 @@ public class RateLimits {
         }
 
         public static Kind of(String method, String path) {
+            if (RegistryPaths.reads(method, path)) {
+                return READ;
+            }
             if ("GET".equals(method) || "HEAD".equals(method)) {
                 return BROWSING.matcher(path).find() ? BROWSE : READ;
             }

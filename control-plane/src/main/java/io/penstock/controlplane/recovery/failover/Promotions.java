@@ -9,9 +9,11 @@ import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.streams.stream.StreamAccess.Found;
 import io.penstock.controlplane.streams.stream.StreamKind;
+import io.penstock.controlplane.streams.stream.StreamOpened;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
 import java.util.List;
 import java.util.Map;
 
@@ -20,12 +22,14 @@ import java.util.Map;
 class Promotions {
     private final JetStream jetStream;
     private final BrokerAudit audit;
+    private final Event<StreamOpened> opened;
     private final Regions regions;
 
-    Promotions(JetStream jetStream, BrokerAudit audit, Regions regions) {
+    Promotions(JetStream jetStream, BrokerAudit audit, Regions regions, Event<StreamOpened> opened) {
         this.regions = regions;
         this.jetStream = jetStream;
         this.audit = audit;
+        this.opened = opened;
     }
 
     record Promoted(Found stream, Origin origin) {}
@@ -78,6 +82,7 @@ class Promotions {
                         "last_seq",
                         origin.mirrorLastSeq()),
                 () -> jetStream.ensure(account, "STREAM.PROMOTE." + mirror.name(), body));
+        opened.fire(new StreamOpened(account, mirror.name(), true));
         return new Promoted(new Found(account, info, mirror.deletionProtection()), settled(account, origin, info));
     }
 

@@ -1,14 +1,17 @@
 package io.penstock.controlplane.recovery.snapshot;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.task.DueHandler;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.recovery.snapshot.SnapshotEntity.State;
+import io.penstock.controlplane.streams.stream.StreamOpened;
 import io.penstock.support.problem.ProblemException;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,6 +56,7 @@ class SnapshotJobs implements DueHandler {
     private final ScheduledRuns runs;
     private final DueTasks tasks;
     private final Audit audit;
+    private final Event<StreamOpened> opened;
     private final Clock clock;
     private final Semaphore slots = new Semaphore(MAX_PER_PROCESS);
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
@@ -67,7 +71,8 @@ class SnapshotJobs implements DueHandler {
             ScheduledRuns runs,
             DueTasks tasks,
             Audit audit,
-            Clock clock) {
+            Clock clock,
+            Event<StreamOpened> opened) {
         this.tenancy = tenancy;
         this.rows = rows;
         this.storage = storage;
@@ -75,6 +80,7 @@ class SnapshotJobs implements DueHandler {
         this.tasks = tasks;
         this.audit = audit;
         this.clock = clock;
+        this.opened = opened;
     }
 
     @Override
@@ -234,7 +240,9 @@ class SnapshotJobs implements DueHandler {
     }
 
     private Ending restore(SnapshotEntity job, AtomicLong progress) {
-        storage.restore(job.place(), SnapshotEntity.parse(job.restoreConfig), job.secrets(), progress::set);
+        ObjectNode config = SnapshotEntity.parse(job.restoreConfig);
+        storage.restore(job.place(), config, job.secrets(), progress::set);
+        opened.fire(new StreamOpened(job.accountId, config.path("name").asText(), true));
         return (_, row) -> {
             row.state = State.READY;
             row.restoredBytes = row.storedBytes;

@@ -12,10 +12,12 @@ import io.penstock.support.web.ApiJson;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
@@ -38,19 +40,29 @@ class ClientChanges {
             "purge", "purged",
             "restore", "restored_from_backup");
 
+    private static final Set<String> OPENING = Set.of("stream.create", "stream.restore");
+
     private final AccountService accountService;
     private final Tenancy tenancy;
     private final Locator locator;
     private final Audit audit;
+    private final Event<StreamOpened> opened;
     private final Ids ids;
     private volatile boolean failing;
 
-    ClientChanges(AccountService accountService, Tenancy tenancy, Locator locator, Audit audit, Ids ids) {
+    ClientChanges(
+            AccountService accountService,
+            Tenancy tenancy,
+            Locator locator,
+            Audit audit,
+            Ids ids,
+            Event<StreamOpened> opened) {
         this.accountService = accountService;
         this.tenancy = tenancy;
         this.locator = locator;
         this.audit = audit;
         this.ids = ids;
+        this.opened = opened;
     }
 
     @Scheduled(every = "${penstock.client-changes.every:2s}", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
@@ -80,6 +92,7 @@ class ClientChanges {
                 .forEach((account, changes) -> {
                     try {
                         write(account, changes);
+                        announceNewStreams(account, changes);
                         changes.forEach(change -> done.add(change.id()));
                     } catch (RuntimeException failed) {
                         LOG.warnf("changes of clients of %s are not written yet: %s", account, failed.toString());
@@ -98,6 +111,14 @@ class ClientChanges {
                     changes.forEach(change -> audit.byClient(scope, client(change), action(change)));
                     return null;
                 }));
+    }
+
+    private void announceNewStreams(String account, List<ClientChange> changes) {
+        changes.stream()
+                .filter(change -> change.errorCode() == 0 && change.dropped() == 0 && OPENING.contains(change.action()))
+                .map(ClientChange::stream)
+                .distinct()
+                .forEach(stream -> opened.fire(new StreamOpened(account, stream, false)));
     }
 
     private static Audit.Client client(ClientChange change) {

@@ -18,6 +18,7 @@ import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.ApiJson;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
@@ -39,6 +40,7 @@ public class Streams {
     private final StreamChecks checks;
     private final Placing placing;
     private final BrokerAudit audit;
+    private final Event<StreamOpened> opened;
     private final Tenancy tenancy;
     private final RequestInfo request;
     private final Clock clock;
@@ -53,7 +55,8 @@ public class Streams {
             BrokerAudit audit,
             Tenancy tenancy,
             RequestInfo request,
-            Clock clock) {
+            Clock clock,
+            Event<StreamOpened> opened) {
         this.jetStream = jetStream;
         this.records = records;
         this.access = access;
@@ -64,6 +67,7 @@ public class Streams {
         this.tenancy = tenancy;
         this.request = request;
         this.clock = clock;
+        this.opened = opened;
     }
 
     /**
@@ -115,6 +119,7 @@ public class Streams {
                         records.protect(scope, account, wish.name(), true);
                     }
                 });
+        opened.fire(new StreamOpened(account, wish.name(), true));
         return new Found(account, info, wish.deletionProtection());
     }
 
@@ -198,6 +203,9 @@ public class Streams {
                         records.protect(scope, account, name, protection);
                     }
                 });
+        if (isPromotion(current.info().path("config"), config)) {
+            opened.fire(new StreamOpened(account, name, true));
+        }
         return new Found(account, info, protection);
     }
 
@@ -313,6 +321,7 @@ public class Streams {
                 Map.of(),
                 () -> trash.open(record),
                 (scope, answer) -> trash.forget(record.account(), record.name()));
+        opened.fire(new StreamOpened(record.account(), record.name(), true));
         return new Found(record.account(), info, false);
     }
 

@@ -8,8 +8,10 @@ import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -19,6 +21,7 @@ import java.util.regex.Pattern;
 @ApplicationScoped
 public class BearerTokens {
     private static final Pattern BEARER = Pattern.compile("(?i)bearer +(\\S+)");
+    private static final Pattern BASIC = Pattern.compile("(?i)basic +(\\S+)");
 
     private final Tenancy tenancy;
     private final ApiTokenRepository tokens;
@@ -40,6 +43,26 @@ public class BearerTokens {
     private static Optional<String> secret(String authorization) {
         Matcher bearer = BEARER.matcher(authorization.strip());
         return bearer.matches() ? Optional.of(bearer.group(1)) : Optional.empty();
+    }
+
+    /** Takes the password of Basic authentication as the token, and ignores the user. Other schemes pass unchanged. */
+    public static String fromBasic(String authorization) {
+        Matcher basic = BASIC.matcher(authorization.strip());
+        if (!basic.matches()) {
+            return authorization;
+        }
+        String pair;
+        try {
+            pair = new String(Base64.getDecoder().decode(basic.group(1)), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException notBase64) {
+            pair = "";
+        }
+        String password = pair.substring(pair.indexOf(':') + 1).strip();
+        if (password.isEmpty()) {
+            throw ProblemException.of(
+                    ErrorCode.UNAUTHENTICATED, "Send any user name, and an API token as the password.");
+        }
+        return "Bearer " + password;
     }
 
     /** The principal, or 401 when the token is not good, or 403 from a wrong address. */

@@ -16,6 +16,9 @@ enum Effect {
     private static final Pattern CHANGING = Pattern.compile(
             "PATCH .*|POST .*/actions/(?:rotate|pause|resume|reset|unpin|redrive|promote)|DELETE .*/revocations/\\{[^/]*}");
 
+    /** Serializers register known schemas at each start. The pool refuses a new version while restricted. */
+    private static final Pattern SCHEMAS = Pattern.compile("(?:POST|PUT) .*/schema-(?:registry/.*|bindings)");
+
     private static final Pattern REMOVING = Pattern.compile(
             "(?:GET|DELETE) .*|POST .*/(?:actions/(?:close|revoke|purge|decline|discard|cancel-redrive|check|dismiss|restore-finding)"
                     + "|revocations|onboarding/dismiss)");
@@ -31,10 +34,12 @@ enum Effect {
      * @param permission what the operation needs, or null
      */
     static Effect of(String route, Permission permission) {
-        if (permission == Permission.BILLING_WRITE || OUTSIDE.matcher(route).matches()) {
+        if (permission == Permission.BILLING_WRITE
+                || permission == Permission.SCHEMAS_READ
+                || OUTSIDE.matcher(route).matches()) {
             return HARMLESS;
         }
-        if (CHANGING.matcher(route).matches()) {
+        if (CHANGING.matcher(route).matches() || SCHEMAS.matcher(route).matches()) {
             return CHANGES;
         }
         return REMOVING.matcher(route).matches() ? HARMLESS : CREATES;

@@ -97,14 +97,18 @@ public class Pool {
                         + " (select count(*) from membership where org_id = ?1) + (select count(*) from invitation"
                         + " where org_id = ?1 and state = 'pending' and expires_at > ?2),"
                         + " (select count(*) from connector c join account a on a.id = c.account_id"
-                        + " where c.org_id = ?1 and a.deleted_at is null)",
+                        + " where c.org_id = ?1 and a.deleted_at is null),"
+                        + " (select max((select count(*) from schema_version v where v.account_id = a.id))"
+                        + " from account a where a.org_id = ?1 and a.deleted_at is null)",
                 row -> new Amounts(Map.of(
                         Limit.PROJECTS,
                         row.getLong(1),
                         Limit.MEMBERS,
                         row.getLong(2),
                         Limit.CONNECTORS,
-                        row.getLong(3))),
+                        row.getLong(3),
+                        Limit.SCHEMA_VERSIONS,
+                        row.getLong(4))),
                 scope.orgId(),
                 clock.instant());
         return new PoolUse(accounts.of(scope), counts);

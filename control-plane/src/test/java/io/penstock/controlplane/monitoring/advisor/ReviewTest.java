@@ -356,6 +356,17 @@ class ReviewTest {
     }
 
     @Test
+    void schemaViolationsAreFoundUntilTheirWindowEnds() {
+        StreamSample violated = stream(
+                "",
+                "schemas:{rejected:2,warned:1,violations:[{schema:'orders',path:'$.id',rule:'missing',rejected:true}]}");
+        assertThat(check(account(0, stream("", "schemas:{checked:50}")))).isEmpty();
+        assertThat(check(account(60, violated))).containsExactly(FindingKind.SCHEMA_VIOLATIONS);
+        assertThat(finding().summary()).contains("3 messages", "refused: orders at $.id: missing");
+        assertThat(check(account(960, violated))).isEmpty();
+    }
+
+    @Test
     void aStalledOriginIsFoundUntilItCopiesAgain() {
         assertThat(check(source("stalled", 119))).isEmpty();
         assertThat(isWatched(source("stalled", 119))).isTrue();

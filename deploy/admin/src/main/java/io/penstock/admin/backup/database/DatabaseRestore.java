@@ -149,6 +149,11 @@ public final class DatabaseRestore {
                     // Signs all claims again, so that they also replace newer ones on nodes that survived.
                     session.run("update account_service.account set revision = revision + 1 where state <> 'DELETED'");
                 }
+                // The backup of an earlier release has no schema registry.
+                if (dump.database().equals(Database.CONTROL_PLANE)
+                        && session.holds("select to_regproc('control_plane.skip_schema_ids') is not null")) {
+                    session.run("select control_plane.skip_schema_ids()");
+                }
                 mark(session, Stage.DATABASES_RESTORED);
                 session.run("commit");
                 session.run("analyze");
