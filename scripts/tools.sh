@@ -60,7 +60,7 @@ install_clients() {
     (cd "$e2e" && npm ci --no-audit --no-fund --silent >&2 && touch node_modules/.stamp)
   fi
   PENSTOCK_PYTHON=$TOOLS/python/bin/python
-  if ! "$PENSTOCK_PYTHON" -c 'import nats' 2>/dev/null; then
+  if ! "$PENSTOCK_PYTHON" -c 'import nats, confluent_kafka' 2>/dev/null; then
     say "Installing the Python client …"
     python3 -m venv "$TOOLS/python" >&2 && "$PENSTOCK_PYTHON" -m pip install -q -r "$e2e/requirements.txt" >&2 ||
       die "the Python client could not be installed; python3 with venv is needed"

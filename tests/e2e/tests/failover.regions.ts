@@ -39,6 +39,11 @@ const accountOf = (who: Tenant) => who.call<Account>('GET', `/accounts/${who.acc
 const streamOf = (who: Tenant, name: string) => who.call<Stream>('GET', `/accounts/${who.account}/streams/${name}`);
 const issue = (who: Tenant, name: string) => who.call<Issued>('POST', `/accounts/${who.account}/credentials`, { name });
 const revoke = (who: Tenant, { user }: Issued) => who.call('POST', `/users/${user.id}/actions/revoke`, {});
+const registerTotal = (who: Tenant, type: string) =>
+  who.call('POST', `/accounts/${who.account}/schema-registry/subjects/total/versions`, {
+    schemaType: 'JSON',
+    schema: JSON.stringify({ type }),
+  });
 
 const clients: NatsConnection[] = [];
 test.afterEach(() => Promise.all(clients.splice(0).map((client) => client.close())));
@@ -151,6 +156,9 @@ test('a stream is made in the home region and mirrored to the other', async ({ o
   expect(made).toMatchObject({ region: 'east' });
   expect(made).not.toHaveProperty('placement.cluster');
   await store(await join('west', credsOf(owner)), 'orders.new', BEFORE);
+  await registerTotal(owner, 'integer');
+  const bindings = [{ filter: 'orders.total', schema: 'total' }];
+  await owner.call('PUT', `${streams}/ORDERS/schema-bindings`, { bindings });
 
   const page = await owner.goto('/streams/ORDERS');
   await page.getByRole('button', { name: 'Mirror to another region' }).click();
@@ -286,6 +294,11 @@ test('the mirror is promoted in the console while its origin is unreachable', as
   const again = owner.call('POST', `/accounts/${owner.account}/streams/ORDERS_WEST/actions/promote`, {});
   expect(await again).toMatchObject({ stream: { subjects: ['orders.>'] }, origin: null });
   await store(await join('west', credsOf(owner)), 'orders.new', AFTER);
+
+  const west = jetstream(await join('west', credsOf(owner)));
+  await expect(west.publish('orders.total', '1.5')).rejects.toThrow('schema violation: total v1');
+  await registerTotal(owner, 'number');
+  await expect(west.publish('orders.total', 'true')).rejects.toThrow('schema violation: total v2');
 });
 
 test('the region returns with the revocation, and nothing acknowledged is lost', async ({ owner, guest }) => {

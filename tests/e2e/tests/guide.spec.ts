@@ -1,5 +1,5 @@
 import { execFile, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -22,6 +22,7 @@ const pages = [...readFileSync(join(guide, 'README.md'), 'utf8').matchAll(/^\| \
   (match) => match[1] ?? '',
 );
 const apiFunction = examples('rest-and-terraform.md')[0] ?? '';
+const pythonFunction = 'python3() { command "${PENSTOCK_PYTHON:-python3}" "$@"; }';
 
 let reader: Tenant;
 let env: NodeJS.ProcessEnv;
@@ -29,7 +30,7 @@ let stopOldServer: (() => void) | undefined;
 
 /** Runs an example as a reader would, and checks the output that it shows. */
 async function run(example: string): Promise<void> {
-  const script = `exec 2>&1\n${apiFunction}\n${example}`;
+  const script = `exec 2>&1\n${pythonFunction}\n${apiFunction}\n${example}`;
   const { stdout } = await promisify(execFile)('bash', ['-euo', 'pipefail', '-c', script], {
     cwd: work,
     env,
@@ -67,6 +68,7 @@ test.beforeAll(async ({ browser }) => {
     scopes: ['*'],
   });
   writeFileSync(join(work, 'penstock'), `#!/bin/sh\nexec '${join(root, 'penstock')}' "$@"\n`, { mode: 0o755 });
+  copyFileSync(join(root, 'docs/examples/python/schemas.py'), join(work, 'schemas.py'));
   env = {
     ...process.env,
     NATS_CONTEXT: '',
