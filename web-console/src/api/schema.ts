@@ -6699,6 +6699,22 @@ export interface components {
             stream_created: boolean;
             consumer: components["schemas"]["Consumer"];
         };
+        DecodedPayload: {
+            /** Format: int64 */
+            schema_id: number;
+            schema: string;
+            /** Format: int64 */
+            version: number;
+            /** @enum {string} */
+            schema_type: "AVRO" | "PROTOBUF" | "JSON";
+            /** @description The Protobuf message. */
+            message_type?: string;
+            /** @description JSON as text, which keeps 64-bit numbers exact. */
+            json?: string;
+            /** @description Whether `json` is cut at the size for payloads. */
+            truncated: boolean;
+            error?: string;
+        };
         DeleteDryRun: {
             affected: components["schemas"]["Affected"];
             /**
@@ -8073,6 +8089,7 @@ export interface components {
              */
             size: number;
             payload: components["schemas"]["Payload"];
+            decoded?: components["schemas"]["DecodedPayload"];
         };
         MessagePage: {
             data: components["schemas"]["Message"][];

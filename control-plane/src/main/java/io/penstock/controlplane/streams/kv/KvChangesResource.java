@@ -12,6 +12,7 @@ import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.message.Tails;
 import io.penstock.controlplane.streams.stream.Browser;
 import io.penstock.controlplane.streams.stream.Buckets;
+import io.penstock.controlplane.streams.stream.Decoder;
 import io.penstock.controlplane.streams.stream.MessageResource;
 import io.penstock.controlplane.streams.stream.Messages;
 import io.penstock.controlplane.streams.stream.StreamAccess;
@@ -114,7 +115,8 @@ public class KvChangesResource {
         String keys = KvEntries.filter(filter);
         StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV, Permission.MESSAGES_READ);
         String prefix = KvForm.keyPrefix(found.info().path("config"));
-        tails.stream(found, prefix + keys, message -> change(prefix, Messages.view(message, Tails.PREVIEW)));
+        tails.stream(
+                found, prefix + keys, Decoder.NONE, message -> change(prefix, Messages.view(message, Tails.PREVIEW)));
     }
 
     private static KvChange change(String prefix, Messages.Message message) {

@@ -20,6 +20,7 @@ import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelEvaluationListener;
 import dev.cel.runtime.CelRuntime;
 import io.penstock.controlplane.clients.broker.RawMessage;
+import io.penstock.controlplane.streams.stream.Messages;
 import io.penstock.support.problem.ProblemException;
 import java.util.List;
 import java.util.Optional;
@@ -153,9 +154,12 @@ final class Expression {
         return texts;
     }
 
-    Outcome evaluate(RawMessage message) {
-        MessageVariables variables = new MessageVariables(message);
-        Cost cost = new Cost(Math.min(MAX_STEPS, MAX_STEP_BYTES / Math.max(1, message.payload().length)));
+    /** {@code decoded} is null if no schema applies. */
+    Outcome evaluate(RawMessage message, Messages.DecodedPayload decoded) {
+        String json = decoded == null ? null : decoded.json();
+        int size = Math.max(message.payload().length, json == null ? 1 : json.length());
+        MessageVariables variables = new MessageVariables(message, json);
+        Cost cost = new Cost(Math.min(MAX_STEPS, MAX_STEP_BYTES / size));
         String reason;
         try {
             if (program.trace(variables, cost) instanceof Boolean matches && !cost.isExceeded()) {
@@ -169,6 +173,9 @@ final class Expression {
         }
         if (cost.isExceeded()) {
             return new Outcome.Failed("the expression takes too many steps");
+        }
+        if (variables.lacksJson() && decoded != null && json == null) {
+            return new Outcome.Failed("the payload cannot be decoded: " + decoded.error());
         }
         return new Outcome.Failed(variables.lacksJson() ? "the payload is not JSON" : reason);
     }

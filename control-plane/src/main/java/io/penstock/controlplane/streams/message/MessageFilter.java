@@ -2,6 +2,8 @@ package io.penstock.controlplane.streams.message;
 
 import io.penstock.controlplane.clients.broker.RawMessage;
 import io.penstock.controlplane.streams.stream.Browser;
+import io.penstock.controlplane.streams.stream.Decoder;
+import io.penstock.controlplane.streams.stream.Messages;
 import io.penstock.support.problem.ProblemException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -24,11 +26,17 @@ final class MessageFilter implements Browser.Filter {
     private final Expression expression;
 
     private final List<String> texts;
+    private final Decoder decoder;
     private long failures;
     private String firstFailure;
 
     /** From the query parameters, which may be null. */
     MessageFilter(String text, String expression) {
+        this(text, expression, Decoder.NONE);
+    }
+
+    MessageFilter(String text, String expression, Decoder decoder) {
+        this.decoder = decoder;
         String wanted = text == null ? "" : text.strip();
         if (wanted.length() > MAX_TEXT_CHARACTERS) {
             throw ProblemException.invalidQuery("text", "at most " + MAX_TEXT_CHARACTERS + " characters");
@@ -41,7 +49,11 @@ final class MessageFilter implements Browser.Filter {
 
     @Override
     public List<String> texts() {
-        return texts;
+        return decoder.widen(texts);
+    }
+
+    Decoder decoder() {
+        return decoder;
     }
 
     @Override
@@ -51,14 +63,17 @@ final class MessageFilter implements Browser.Filter {
 
     @Override
     public boolean test(RawMessage message) {
+        Messages.DecodedPayload decoded = isEmpty() ? null : decoder.decode(message);
+        String json = decoded == null ? null : decoded.json();
         boolean hasText = text.isEmpty()
+                || (json != null && hasText(json))
                 || hasText(new String(message.payload(), StandardCharsets.UTF_8))
                 || hasText(headerLines(message))
                 || hasText(message.subject());
         if (!hasText || expression == null) {
             return hasText;
         }
-        return switch (expression.evaluate(message)) {
+        return switch (expression.evaluate(message, decoded)) {
             case Expression.Outcome.Decided(boolean matches) -> matches;
             case Expression.Outcome.Failed(String reason) -> {
                 if (failures++ == 0) {

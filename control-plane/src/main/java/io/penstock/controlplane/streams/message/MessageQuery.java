@@ -1,6 +1,7 @@
 package io.penstock.controlplane.streams.message;
 
 import io.penstock.controlplane.streams.stream.Browser;
+import io.penstock.controlplane.streams.stream.Decoder;
 import io.penstock.controlplane.streams.stream.MessageResource;
 import io.penstock.support.problem.ProblemException;
 import jakarta.ws.rs.core.MultivaluedMap;
@@ -17,7 +18,7 @@ record MessageQuery(String subject, MessageFilter filter, boolean lastPerSubject
     /** The broker keeps times as nanoseconds in 64 bits. */
     private static final Instant LATEST = Instant.parse("2262-01-01T00:00:00Z");
 
-    static MessageQuery of(MultivaluedMap<String, String> query) {
+    static MessageQuery of(MultivaluedMap<String, String> query, Decoder decoder) {
         String subject = query.getFirst("subject");
         String seq = query.getFirst("start_seq");
         String time = query.getFirst("start_time");
@@ -26,14 +27,14 @@ record MessageQuery(String subject, MessageFilter filter, boolean lastPerSubject
         }
         return new MessageQuery(
                 subject == null || subject.isBlank() ? ">" : subject.strip(),
-                new MessageFilter(query.getFirst("text"), query.getFirst("expression")),
+                new MessageFilter(query.getFirst("text"), query.getFirst("expression"), decoder),
                 flag(query.getFirst("last_per_subject")),
                 seq == null ? 0 : MessageResource.number("start_seq", seq, 0, Long.MAX_VALUE),
                 time == null ? null : time(time));
     }
 
     Browser.Query on(String account, String stream, int preview) {
-        return new Browser.Query(account, stream, subject, preview, filter, lastPerSubject);
+        return new Browser.Query(account, stream, subject, preview, filter, lastPerSubject, filter.decoder());
     }
 
     private static boolean flag(String given) {

@@ -42,9 +42,12 @@ final class MessageVariables implements CelVariableResolver {
             .build();
 
     private final RawMessage message;
+    private final String decodedJson;
     private final Map<String, Optional<Object>> values = new HashMap<>();
 
-    MessageVariables(RawMessage message) {
+    /** {@code decodedJson} replaces the payload as the source of {@code json}, unless it is null. */
+    MessageVariables(RawMessage message, String decodedJson) {
+        this.decodedJson = decodedJson;
         this.message = message;
     }
 
@@ -84,7 +87,7 @@ final class MessageVariables implements CelVariableResolver {
 
     /** Null when the payload is not JSON. */
     private Object json() {
-        String text = text();
+        String text = decodedJson == null ? text() : decodedJson;
         try (JsonParser parser = JSON.createParser(text.startsWith("\uFEFF") ? text.substring(1) : text)) {
             Object value = parser.nextToken() == null ? null : value(parser);
             return parser.nextToken() == null ? value : null;

@@ -13,6 +13,7 @@ import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.Browser;
+import io.penstock.controlplane.streams.stream.Decoder;
 import io.penstock.controlplane.streams.stream.MessageResource;
 import io.penstock.controlplane.streams.stream.Messages;
 import io.penstock.controlplane.streams.stream.StreamAccess;
@@ -51,6 +52,7 @@ public class StreamMessagesResource {
     private final Slots slots;
     private final Paging paging;
     private final Audit audit;
+    private final Decoder.Factory decoders;
 
     StreamMessagesResource(
             AccountAccess accounts,
@@ -61,7 +63,8 @@ public class StreamMessagesResource {
             Tails tails,
             Slots slots,
             Paging paging,
-            Audit audit) {
+            Audit audit,
+            Decoder.Factory decoders) {
         this.accounts = accounts;
         this.streams = streams;
         this.browser = browser;
@@ -71,6 +74,7 @@ public class StreamMessagesResource {
         this.slots = slots;
         this.paging = paging;
         this.audit = audit;
+        this.decoders = decoders;
     }
 
     /** A page of messages. */
@@ -124,7 +128,7 @@ public class StreamMessagesResource {
                     String maxPayload,
             @Context UriInfo uri) {
         Window window = paging.window(uri, MAX_PAGE);
-        MessageQuery wanted = MessageQuery.of(uri.getQueryParameters());
+        MessageQuery wanted = MessageQuery.of(uri.getQueryParameters(), decoders.open(account, stream));
         int newest = last == null ? 0 : (int) MessageResource.number("last", last, 1, MAX_PAGE);
         for (String start : List.of("start_seq", "start_time")) {
             if (last != null && uri.getQueryParameters().containsKey(start)) {
@@ -183,7 +187,7 @@ public class StreamMessagesResource {
             @Context HttpServerResponse response) {
         Window window = paging.window(uri);
         ExportFormat format = ExportFormat.of(formatName);
-        MessageQuery wanted = MessageQuery.of(uri.getQueryParameters());
+        MessageQuery wanted = MessageQuery.of(uri.getQueryParameters(), decoders.open(account, stream));
         int most = MessageExports.MAX_ROWS;
         int rows = limit == null ? most : (int) MessageResource.number("limit", limit, 1, most);
         StreamAccess.Found found = streams.find(account, stream, Permission.MESSAGES_READ);
@@ -228,10 +232,12 @@ public class StreamMessagesResource {
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @QueryParam("subject") @Doc("Only these subjects; wildcards allowed.") String subject) {
+        Decoder decoder = decoders.open(account, stream);
         tails.stream(
                 streams.find(account, stream, Permission.MESSAGES_READ),
                 subject == null || subject.isBlank() ? ">" : subject.strip(),
-                message -> Messages.view(message, Tails.PREVIEW));
+                decoder,
+                message -> Messages.view(message, Tails.PREVIEW, decoder));
     }
 
     private long start(Browser.Query query, MessageQuery wanted) {

@@ -10,6 +10,7 @@ import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Durations;
+import io.penstock.controlplane.streams.stream.Decoder;
 import io.penstock.controlplane.streams.stream.MessageResource;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.tenants.account.AccountAccess;
@@ -76,13 +77,13 @@ public class Tails {
     private record Options(int rate, Duration duration, MessageFilter filter) {}
 
     void subject(String account, String subject, Function<RawMessage, ?> view) {
-        Options options = options();
+        Options options = options(Decoder.NONE);
         run(account, options, view, buffer -> new SubjectSource(messaging, account, subject, buffer));
     }
 
     /** Begins at the query parameter {@code start_seq}, or else behind the stream's last message. */
-    public void stream(StreamAccess.Found stream, String subject, Function<RawMessage, ?> view) {
-        Options options = options();
+    public void stream(StreamAccess.Found stream, String subject, Decoder decoder, Function<RawMessage, ?> view) {
+        Options options = options(decoder);
         String start = routing.request().getParam("start_seq");
         long end = stream.info().at("/state/last_seq").asLong() + 1;
         long from =
@@ -105,13 +106,13 @@ public class Tails {
         return now.at("/state/last_seq").asLong();
     }
 
-    private Options options() {
+    private Options options(Decoder decoder) {
         HttpServerRequest request = routing.request();
         String rate = request.getParam("rate");
         return new Options(
                 rate == null ? DEFAULT_RATE : (int) MessageResource.number("rate", rate, 1, MAX_RATE),
                 duration(request.getParam("duration")),
-                new MessageFilter(request.getParam("text"), request.getParam("expression")));
+                new MessageFilter(request.getParam("text"), request.getParam("expression"), decoder));
     }
 
     private static Duration duration(String given) {

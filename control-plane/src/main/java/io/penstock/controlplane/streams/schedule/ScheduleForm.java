@@ -40,7 +40,7 @@ final class ScheduleForm {
             Map<String, List<String>> shown = new LinkedHashMap<>();
             headers.forEach((name, value) -> shown.put(name, List.of(value)));
             return new Messages.Message(
-                    seq, time, subject, shown, payload.length, Messages.payload(payload, Messages.PREVIEW));
+                    seq, time, subject, shown, payload.length, Messages.payload(payload, Messages.PREVIEW), null);
         }
     }
 

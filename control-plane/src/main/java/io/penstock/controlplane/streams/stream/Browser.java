@@ -56,9 +56,15 @@ public class Browser {
 
     /** What to read. `subject` may have wildcards; `filter` may be null. */
     public record Query(
-            String account, String stream, String subject, int preview, Filter filter, boolean lastPerSubject) {
+            String account,
+            String stream,
+            String subject,
+            int preview,
+            Filter filter,
+            boolean lastPerSubject,
+            Decoder decoder) {
         public Query(String account, String stream, String subject, int preview) {
-            this(account, stream, subject, preview, null, false);
+            this(account, stream, subject, preview, null, false, Decoder.NONE);
         }
 
         /** Whether it may read many messages for each that it finds. */
@@ -101,7 +107,7 @@ public class Browser {
                 query,
                 new Range(Math.max(from, state.path("first_seq").asLong()), last, size, Integer.MAX_VALUE),
                 () -> isLate(query, began, !out.isEmpty()),
-                message -> out.add(Messages.view(message, query.preview())) && out.size() < size);
+                message -> out.add(Messages.view(message, query.preview(), query.decoder())) && out.size() < size);
         long remaining = Math.max(0, last - walk.next() + 1);
         return new Result(out, remaining > 0 ? Long.toString(walk.next()) : null, walk.examined(), remaining);
     }
@@ -126,7 +132,8 @@ public class Browser {
                     new Range(low, high, most, WINDOW_REQUESTS),
                     // A window that is cut short is lost, so it may run over.
                     () -> isLate(query, began + SEARCH_TIME.toNanos(), false),
-                    message -> window.add(Messages.view(message, query.preview())) && window.size() < most);
+                    message -> window.add(Messages.view(message, query.preview(), query.decoder()))
+                            && window.size() < most);
             if (walk.next() <= high) {
                 width = Math.max(1, (high - low + 1) / 4);
                 continue;

@@ -3,6 +3,7 @@ package io.penstock.controlplane.streams.stream;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.RawMessage;
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -31,11 +32,13 @@ public class MessageResource {
     private final StreamAccess access;
     private final JetStream jetStream;
     private final BrokerAudit audit;
+    private final Decoder.Factory decoders;
 
-    MessageResource(StreamAccess access, JetStream jetStream, BrokerAudit audit) {
+    MessageResource(StreamAccess access, JetStream jetStream, BrokerAudit audit, Decoder.Factory decoders) {
         this.access = access;
         this.jetStream = jetStream;
         this.audit = audit;
+        this.decoders = decoders;
     }
 
     @GET
@@ -53,7 +56,8 @@ public class MessageResource {
         ObjectNode query = JsonNodeFactory.instance.objectNode().put("seq", number);
         return jetStream
                 .message(account, stream, query)
-                .map(message -> Messages.view(message, Integer.MAX_VALUE))
+                .map(message ->
+                        Messages.view(RawMessage.of(message), Integer.MAX_VALUE, decoders.open(account, stream)))
                 .orElseThrow(ProblemException::notFound);
     }
 

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.streams.stream;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.RawMessage;
 import io.penstock.controlplane.platform.api.Doc;
@@ -30,7 +31,10 @@ public final class Messages {
             String subject,
             Map<String, List<String>> headers,
             @Doc("Payload bytes, whole.") long size,
-            Payload payload) {
+            Payload payload,
+
+            @Doc(optional = true) @JsonInclude(JsonInclude.Include.NON_NULL)
+            DecodedPayload decoded) {
         /** The header's first value, or null. */
         public String header(String name) {
             return headers.containsKey(name) ? headers.get(name).getFirst() : null;
@@ -47,18 +51,54 @@ public final class Messages {
     @Schema
     public record Payload(@Doc(values = {"utf8", "base64"}) String encoding, String data, boolean truncated) {}
 
+    /** The payload as read with a schema of the account's registry. It has either `json` or `error`. */
+    @Schema
+    public record DecodedPayload(
+            int schemaId,
+            String schema,
+            int version,
+            @Doc(values = {"AVRO", "PROTOBUF", "JSON"}) String schemaType,
+
+            @Doc(value = "The Protobuf message.", optional = true) @JsonInclude(JsonInclude.Include.NON_NULL)
+            String messageType,
+
+            @Doc(value = "JSON as text, which keeps 64-bit numbers exact.", optional = true)
+            @JsonInclude(JsonInclude.Include.NON_NULL)
+            String json,
+
+            @Doc("Whether `json` is cut at the size for payloads.")
+            boolean truncated,
+
+            @Doc(optional = true) @JsonInclude(JsonInclude.Include.NON_NULL)
+            String error) {
+        private DecodedPayload cut(int preview) {
+            byte[] bytes = json == null ? new byte[0] : json.getBytes(StandardCharsets.UTF_8);
+            if (bytes.length <= preview) {
+                return this;
+            }
+            String start = new String(wholeCharacters(Arrays.copyOf(bytes, preview)), StandardCharsets.UTF_8);
+            return new DecodedPayload(schemaId, schema, version, schemaType, messageType, start, true, null);
+        }
+    }
+
     public static Message view(JsonNode message, int preview) {
         return view(RawMessage.of(message), preview);
     }
 
     public static Message view(RawMessage message, int preview) {
+        return view(message, preview, Decoder.NONE);
+    }
+
+    public static Message view(RawMessage message, int preview, Decoder decoder) {
+        DecodedPayload decoded = decoder.decode(message);
         return new Message(
                 message.seq() == 0 ? null : Long.toString(message.seq()),
                 ApiJson.format(message.time()),
                 message.subject(),
                 headers(message.headers()),
                 message.payload().length,
-                payload(message.payload(), preview));
+                payload(message.payload(), preview),
+                decoded == null ? null : decoded.cut(preview));
     }
 
     public static Payload payload(byte[] data, int preview) {
