@@ -4,6 +4,8 @@ import { helpRoutes } from './help/routes';
 import { root } from './root-route';
 import type { DeadLetterFilter } from './dead-letters/dead-letters';
 import { bucketRoutes } from './routes/buckets';
+import { connectorRoutes } from './routes/connectors';
+import { schemaRoutes } from './routes/schemas';
 import { consumerRoutes } from './routes/consumers';
 import { credentials } from './routes/credentials';
 import { messageRoutes, streamDetail } from './routes/messages';
@@ -199,6 +201,8 @@ const routeTree = root.addChildren([
     ...historyRoutes,
     ...messageRoutes,
     ...linkRoutes,
+    connectorRoutes,
+    schemaRoutes,
     sharing,
     members,
     serviceAccounts,

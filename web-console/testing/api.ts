@@ -4,11 +4,13 @@ import { accountRoutes } from './responses/account';
 import { advisorRoutes } from './responses/advisor';
 import { billingRoutes } from './responses/billing';
 import { bucketsRoutes } from './responses/buckets';
+import { connectorsRoutes } from './responses/connectors';
 import { consumersRoutes } from './responses/consumers';
 import { credentialsRoutes } from './responses/credentials';
 import { historyRoutes } from './responses/history';
 import { linksRoutes } from './responses/links';
 import { peopleRoutes } from './responses/people';
+import { schemasRoutes } from './responses/schemas';
 import { CSRF, sessionRoutes } from './responses/session';
 import { sharingRoutes } from './responses/sharing';
 import { snapshotsRoutes } from './responses/snapshots';
@@ -22,11 +24,13 @@ export const ROUTES = new Map(
     advisorRoutes,
     billingRoutes,
     bucketsRoutes,
+    connectorsRoutes,
     consumersRoutes,
     credentialsRoutes,
     historyRoutes,
     linksRoutes,
     peopleRoutes,
+    schemasRoutes,
     sessionRoutes,
     sharingRoutes,
     snapshotsRoutes,
@@ -106,6 +110,7 @@ export class TestingApi {
       const status = dry ? 200 : found(successOf(method, path));
       if (status === 204) return new Response(null, { status });
       if (typeof answer === 'string') return new Response(answer, { status });
+      if (Array.isArray(answer)) return json(status, 'application/json', answer);
       return json(status, 'application/json', { ...(answer as object), ...this.amendments.find(matches)?.fields });
     } catch (error) {
       if (!(error instanceof Refusal)) {
@@ -131,6 +136,7 @@ function checkRequest({ method, headers }: Request, path: string, call: Call): v
   // A KV entry has its precondition in the body.
   if (method === 'POST' || call.params.key) return;
   const current = ROUTES.get(`GET ${path}`)?.(call) as { etag?: string } | undefined;
+  if (method === 'PUT' && call.query.dry_run && !headers.has('if-match')) return;
   if (current?.etag && current.etag !== headers.get('if-match'))
     throw new Refusal(412, 'version_mismatch', 'It was changed meanwhile.');
 }

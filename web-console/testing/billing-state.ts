@@ -76,6 +76,7 @@ function plan(key: string, price: number, scale: number, description: string): P
     memory_bytes: 0.375 * GIB,
     streams: 150,
     consumers: 1500,
+    connectors: 1,
     archive_bytes: 10 * GIB,
   };
   const limits: Record<LimitName, number> = {
@@ -85,6 +86,7 @@ function plan(key: string, price: number, scale: number, description: string): P
     imports: -1,
     exports: -1,
     leaf_nodes: 0,
+    schema_versions: 100,
     max_ack_pending: -1,
     messages_per_second: PLAN_RATES.messages,
     bytes_per_second: PLAN_RATES.bytes,

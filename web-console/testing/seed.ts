@@ -2,6 +2,8 @@ import { type AccessState, emptyAccess } from './access-state';
 import { type BillingState, emptyBilling } from './billing-state';
 import { DAY, IDS, iso, newId, stamps } from './ids';
 import type { Health } from '../src/api/health';
+import type { Connector } from '../src/connectors/api';
+import type { Binding, SchemaVersion } from '../src/schemas/api';
 import { NO_RATES } from '../src/lib/rate-limits';
 import type { Region } from '../src/regions/api';
 import type { BalancerPlan } from '../src/staff/api';
@@ -36,6 +38,9 @@ export interface TestingState {
   projects: string[];
   otherAccounts: { name: string; project_id: string }[];
   snapshotSchedules: object[];
+  connectors: Connector[];
+  /** Oldest first. */
+  schemas: SchemaVersion[];
   balancer: Partial<BalancerPlan>;
   access: AccessState;
   billing: BillingState;
@@ -65,6 +70,7 @@ export interface TestingStream {
   pending: PendingMessage[];
   schedules: Map<string, Schedule>;
   counters: Map<string, bigint>;
+  bindings?: Binding[];
   kind?: 'kv_bucket';
   perSecond?: number;
   problem?: Health;
@@ -119,6 +125,8 @@ export function emptyState(now: () => number = () => Date.now()): TestingState {
     projects: ['default'],
     otherAccounts: [],
     snapshotSchedules: [],
+    connectors: [],
+    schemas: [],
     balancer: {},
   };
 }

@@ -1,5 +1,6 @@
 import { ACCESS } from './access';
 import { BILLING } from './billing';
+import { CONNECTORS } from './connectors';
 import { COPIES } from './copies';
 import { DATA } from './data';
 import { ENTRY } from './entry';
@@ -10,8 +11,9 @@ import { MESSAGES } from './messages';
 import { HISTORY } from './history';
 import { ADVISOR } from './advisor';
 import { OPERATE } from './operate';
+import { SCHEMAS } from './schemas';
 import { SIGN_IN } from './sign-in';
 import type { Shot } from './shot';
 
 /** Every page of the console, in each state worth looking at. */
-export const SHOTS: readonly Shot[] = [...ENTRY, ...HELP, ...OPERATE, ...DATA, ...COPIES, ...SNAPSHOTS, ...ACCESS, ...ADVISOR, ...HISTORY, ...MESSAGES, ...LINKS, ...BILLING, ...SIGN_IN];
+export const SHOTS: readonly Shot[] = [...ENTRY, ...HELP, ...OPERATE, ...DATA, ...COPIES, ...SNAPSHOTS, ...ACCESS, ...ADVISOR, ...HISTORY, ...MESSAGES, ...LINKS, ...CONNECTORS, ...SCHEMAS, ...BILLING, ...SIGN_IN];

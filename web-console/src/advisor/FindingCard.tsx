@@ -77,6 +77,17 @@ export function FindingCard({ finding, busy, onFix, onResize, children }: Props)
 }
 
 function NoFix({ account, finding: { kind, target } }: { account: string; finding: Finding }) {
+  if (kind === 'schema_violations') {
+    return (
+      <Link
+        to="/accounts/$account/streams/$stream"
+        params={{ account, stream: target.stream ?? target.name }}
+        search={{ tab: 'schemas' }}
+      >
+        Review the violations
+      </Link>
+    );
+  }
   if (kind !== 'dead_letters_waiting') return <p className="small ink2">The advisor has no fix for this.</p>;
   const search = target.type === 'consumer' ? { stream: target.stream ?? '', consumer: target.name } : {};
   return (
@@ -129,7 +140,8 @@ function FixButton({ fix, first, busy, onClick, onResize }: FixProps) {
 function Dismissal({ finding }: { finding: Finding }) {
   const { account } = useHere();
   const { type, stream } = finding.target;
-  const no = useDenied(type === 'consumer' ? 'consumers:write' : stream ? 'streams:write' : 'credentials:write');
+  const byTarget = type === 'consumer' ? 'consumers:write' : stream ? 'streams:write' : 'credentials:write';
+  const no = useDenied(finding.kind === 'connector_stalled' ? 'connectors:write' : byTarget);
   const dismiss = useDismiss(account.id, finding.id);
   const restore = useRestore(account.id, finding.id);
   const [reason, setReason] = useState<string | null>(null);

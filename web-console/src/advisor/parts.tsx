@@ -20,6 +20,14 @@ export function TargetLink({ account, target }: { account: string; target: Targe
   const look = { className: 'resource break' };
   switch (target.type) {
     case 'account':
+      // The API has no target type for a connector.
+      if (target.id?.startsWith('conn_')) {
+        return (
+          <Link {...look} to="/accounts/$account/connectors/$connector" params={{ account, connector: target.id }}>
+            {name}
+          </Link>
+        );
+      }
       return (
         <Link to="/accounts/$account" params={{ account }}>
           The account

@@ -15,6 +15,8 @@ export const FINDINGS: Record<FindingKind, string> = {
   dead_letters_waiting: 'Waiting dead letters',
   dead_letters_refused: 'Dead letters cannot be stored',
   origin_stalled: 'Stalled mirror or source',
+  connector_stalled: 'Stalled connector',
+  schema_violations: 'Schema violations',
   edge_site_disconnected: 'Disconnected edge site',
   snapshot_failed: 'Failed scheduled snapshot',
   archive_full: 'Full or nearly full archive',

@@ -1,7 +1,9 @@
 import {
+  IconArrowsExchange,
   IconArrowsSplit2,
   IconBell,
   IconBox,
+  IconBraces,
   IconBuildingFactory2,
   IconBulb,
   IconChartLine,
@@ -31,6 +33,8 @@ export const ACCOUNT_PAGES = [
   { group: 'Data', to: '/accounts/$account/kv', text: 'KV buckets', icon: IconKey },
   { group: 'Data', to: '/accounts/$account/objects', text: 'Object buckets', icon: IconBox },
   { group: 'Data', to: '/accounts/$account/dead-letters', text: 'Dead letters', icon: IconMailExclamation },
+  { group: 'Data', to: '/accounts/$account/schemas', text: 'Schemas', icon: IconBraces },
+  { group: 'Data', to: '/accounts/$account/connectors', text: 'Connectors', icon: IconArrowsExchange },
   { group: 'Access', to: '/accounts/$account/credentials', text: 'Users and keys', icon: IconId },
   { group: 'Access', to: '/accounts/$account/sharing', text: 'Sharing', icon: IconShare },
   { group: 'Access', to: '/accounts/$account/connections', text: 'Connections', icon: IconTopologyStar3 },

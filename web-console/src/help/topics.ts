@@ -15,6 +15,8 @@ export const TOPICS: Record<string, Topic> = {
   messages: { routes: ['messages'] },
   'kv-and-objects': { routes: ['kv', 'objects'] },
   'retries-and-dead-letters': { routes: ['dead-letters'] },
+  schemas: { routes: ['schemas'] },
+  connectors: { routes: ['connectors'] },
   snapshots: { routes: ['snapshots'] },
   'credentials-and-permissions': { routes: ['credentials'] },
   sharing: { routes: ['sharing'] },

@@ -11,6 +11,8 @@ export const SCOPE_ROWS: readonly { what: string; read: TokenScope | null; write
   { what: 'Messages', read: 'messages:read', write: 'messages:write' },
   { what: 'KV buckets', read: 'kv:read', write: 'kv:write' },
   { what: 'Object buckets', read: 'objects:read', write: 'objects:write' },
+  { what: 'Schemas', read: 'schemas:read', write: 'schemas:write' },
+  { what: 'Connectors', read: 'connectors:read', write: 'connectors:write' },
   { what: 'Accounts', read: 'accounts:read', write: 'accounts:write' },
   { what: 'Projects', read: 'projects:read', write: 'projects:write' },
   { what: 'Signing-key groups', read: 'signing_keys:read', write: 'signing_keys:write' },

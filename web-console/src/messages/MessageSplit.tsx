@@ -73,7 +73,7 @@ function columnsOf(stored: boolean, zone: Zone, show: (row: MessageRow) => void)
       header: 'Payload',
       className: 'from-desk from-wide',
       cellClassName: 'mono ink3 payload-cell',
-      cell: ({ value }) => <div className="cut">{preview(value.payload)}</div>,
+      cell: ({ value }) => <div className="cut">{value.decoded?.json?.slice(0, 120) ?? preview(value.payload)}</div>,
     },
   ];
 }

@@ -5,6 +5,7 @@ const TABS = [
   'consumers',
   'metrics',
   'subjects',
+  'schemas',
   'schedules',
   'counters',
   'sharing',

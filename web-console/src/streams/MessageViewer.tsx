@@ -4,9 +4,11 @@ import { useMemo, useState } from 'react';
 import { messageQuery } from '../api/queries';
 import type { LiveMessage } from '../messages/api';
 import { bytes, clock, count, exactTime } from '../lib/format';
+import { layOutJson } from '../lib/json-layout';
 import { bestView, bitDump, hexDump, payloadBytes, payloadJson, payloadText, type PayloadView } from '../lib/payload';
 import { usePrefs } from '../lib/prefs';
 import { saveFile } from '../lib/save-file';
+import { SchemaLink } from '../schemas/SchemaLink';
 import { Button } from '../ui/Button';
 import { CopyButton } from '../ui/Copy';
 import { Views } from '../ui/Field';
@@ -22,7 +24,7 @@ function saveAs(name: string, data: Uint8Array): void {
 /** The whole payload of a message that a list has cut; `partial` says why it is not there. */
 export function useWholeMessage(account: string, stream: string | null, message: LiveMessage) {
   const stored = stream !== null && message.seq !== null;
-  const whole = useQuery({ ...messageQuery(account, stream ?? '', message.seq ?? ''), enabled: stored && message.payload.truncated });
+  const whole = useQuery({ ...messageQuery(account, stream ?? '', message.seq ?? ''), enabled: stored && Boolean(message.payload.truncated || message.decoded?.truncated) });
   const payload = (message.payload.truncated && whole.data?.payload) || message.payload;
   const why = whole.error ? `The whole payload could not be read: ${asApiError(whole.error).message}` : 'The whole payload is being read.';
   return { payload, whole, partial: !payload.truncated ? null : stored ? why : 'A tail of a subject has only the start of a long payload.' };
@@ -31,6 +33,24 @@ export function useWholeMessage(account: string, stream: string | null, message:
 function shownAs(view: PayloadView, payload: LiveMessage['payload']): string {
   if (view === 'Hex') return hexDump(payloadBytes(payload));
   return view === 'Binary' ? bitDump(payloadBytes(payload)) : payloadText(payload);
+}
+
+function SchemaFacts({ decoded }: { decoded: NonNullable<LiveMessage['decoded']> }) {
+  return (
+    <>
+      <dt>Schema</dt>
+      <dd>
+        {decoded.schema ? <SchemaLink name={decoded.schema} version={decoded.version} /> : null} <span className="ink3">id {decoded.schema_id}</span>{' '}
+        <span className="mono">{decoded.message_type}</span>
+      </dd>
+      {decoded.error ? (
+        <>
+          <dt>Not decoded</dt>
+          <dd>{decoded.error}</dd>
+        </>
+      ) : null}
+    </>
+  );
 }
 
 interface Props {
@@ -52,12 +72,15 @@ interface Props {
 export function MessageViewer({ account, stream, message, title, onNewer, onOlder, actions, facts }: Props) {
   const { zone } = usePrefs();
   const router = useRouter();
-  const [asked, setAsked] = useState<PayloadView | null>(null);
+  const [asked, setAsked] = useState<PayloadView | 'Decoded' | null>(null);
   const { payload, whole, partial } = useWholeMessage(account, stream, message);
   const { seq } = message;
   const json = useMemo(() => payloadJson(payload), [payload]);
-  const view = asked && (asked !== 'JSON' || json !== null) ? asked : bestView(payload, json);
-  const text = useMemo(() => (view === 'JSON' ? (json ?? '') : shownAs(view, payload)), [view, json, payload]);
+  const decoded = whole.data?.decoded ?? message.decoded;
+  const decodedJson = useMemo(() => (decoded?.json ? (layOutJson(decoded.json) ?? decoded.json) : null), [decoded]);
+  const views = (['Decoded', 'JSON', 'Text', 'Hex', 'Binary'] as const).filter((one) => (one === 'Decoded' ? decodedJson !== null && decodedJson !== json : one !== 'JSON' || json !== null));
+  const view = asked && views.includes(asked) ? asked : views.includes('Decoded') ? 'Decoded' : bestView(payload, json);
+  const text = useMemo(() => (view === 'Decoded' ? decodedJson : view === 'JSON' ? json : shownAs(view, payload)) ?? '', [view, decodedJson, json, payload]);
   const address = (name: string, sequence: string) =>
     window.location.origin + router.buildLocation({ to: '/accounts/$account/streams/$stream', params: { account, stream: name }, search: { message: sequence } }).href;
   const headers = Object.entries(message.headers);
@@ -97,6 +120,7 @@ export function MessageViewer({ account, stream, message, title, onNewer, onOlde
           <dd>
             {bytes(message.size)}, {headers.length === 0 ? 'no headers' : `${headers.length} ${headers.length === 1 ? 'header' : 'headers'}`}
           </dd>
+          {decoded ? <SchemaFacts decoded={decoded} /> : null}
         </dl>
         {headers.length ? (
           <div>
@@ -118,8 +142,15 @@ export function MessageViewer({ account, stream, message, title, onNewer, onOlde
             label="Payload as"
             value={view}
             onChange={setAsked}
-            options={[...(json === null ? [] : [{ value: 'JSON' as const, label: 'JSON' }]), { value: 'Text', label: 'Text' }, { value: 'Hex', label: 'Hex' }, { value: 'Binary', label: 'Binary' }]}
+            options={views.map((value) => ({ value, label: value }))}
           />
+          {view !== 'Decoded' ? null : decoded?.truncated ? (
+            <span className="tiny ink3">Only the start of the decoded payload is shown.</span>
+          ) : (
+            <CopyButton text={text} what="decoded payload">
+              Copy JSON
+            </CopyButton>
+          )}
           {stream !== null && seq !== null ? (
             <span className="to-end">
               <CopyButton text={() => address(stream, seq)} what="link to this message">
@@ -132,13 +163,13 @@ export function MessageViewer({ account, stream, message, title, onNewer, onOlde
               Cut after {bytes(payloadBytes(payload).length)}. {partial}
             </span>
           ) : null}
-          {partial && whole.error ? (
+          {(partial || decoded?.truncated) && whole.error ? (
             <Button size="compact" onClick={() => void whole.refetch()}>
               Try again
             </Button>
           ) : null}
         </div>
-        <PayloadCode key={seq ?? message.time} text={text} json={view === 'JSON'} label={`Payload as ${view}`} />
+        <PayloadCode key={seq ?? message.time} text={text} json={view === 'JSON' || view === 'Decoded'} label={`Payload as ${view}`} />
       </div>
     </div>
   );

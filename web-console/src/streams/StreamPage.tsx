@@ -43,6 +43,7 @@ import { StreamGauge } from './StreamGauge';
 
 // The page opens on its messages, and the rest would take it over the first route's budget.
 const ArchiveSection = lazy(async () => ({ default: (await import('./ArchiveSection')).ArchiveSection }));
+const BindingsTab = lazy(async () => ({ default: (await import('../schemas/BindingsTab')).BindingsTab }));
 const CountersTab = lazy(async () => ({ default: (await import('../schedules/CountersTab')).CountersTab }));
 const SchedulesTab = lazy(async () => ({ default: (await import('../schedules/SchedulesTab')).SchedulesTab }));
 const ConfigTab = lazy(async () => ({ default: (await import('./ConfigTab')).ConfigTab }));
@@ -54,7 +55,7 @@ const SubjectsTab = lazy(async () => ({ default: (await import('./SubjectsTab'))
 const StreamCharts = lazy(async () => ({ default: (await import('../history/StreamCharts')).StreamCharts }));
 const PublishDialog = lazy(async () => ({ default: (await import('../messages/PublishDialog')).PublishDialog }));
 
-const TABS = { Messages: undefined, Consumers: 'consumers', Metrics: 'metrics', Subjects: 'subjects', Schedules: 'schedules', Counters: 'counters', Sharing: 'sharing', Snapshots: 'snapshots', Config: 'config', History: 'history' } as const;
+const TABS = { Messages: undefined, Consumers: 'consumers', Metrics: 'metrics', Subjects: 'subjects', Schemas: 'schemas', Schedules: 'schedules', Counters: 'counters', Sharing: 'sharing', Snapshots: 'snapshots', Config: 'config', History: 'history' } as const;
 type TabName = keyof typeof TABS;
 
 export function StreamPage() {
@@ -230,6 +231,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
           {tab === 'Consumers' ? <ConsumersTab account={account} stream={stream} /> : null}
           {tab === 'Metrics' ? <StreamCharts accountId={account} stream={name} /> : null}
           {tab === 'Subjects' ? <SubjectsTab account={account} stream={stream} /> : null}
+          {tab === 'Schemas' ? <BindingsTab stream={stream} /> : null}
           {tab === 'Schedules' ? <SchedulesTab stream={stream} /> : null}
           {tab === 'Counters' ? <CountersTab stream={stream} /> : null}
           {tab === 'Sharing' ? <SharingTab account={account} stream={stream} /> : null}

@@ -12,7 +12,7 @@ const SHARES: Record<string, number> = {
   streams: 100,
   consumers: 500,
 };
-export const USED: Record<string, number> = { ...SHARES, accounts: 1, projects: 1, members: 3 };
+export const USED: Record<string, number> = { ...SHARES, accounts: 1, projects: 1, members: 3, connectors: 1 };
 const ACCOUNTS = [
   { account_id: IDS.account, project_id: IDS.project, name: 'freight-prod' },
   { account_id: idOf('acct', 'freight-staging'), project_id: idOf('proj', 'staging'), name: 'freight-staging' },

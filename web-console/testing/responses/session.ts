@@ -8,7 +8,7 @@ const SECRET = 'GEZDGNBVGY3TQOJQGEZDGNBVGY3TQOJQ';
 const RECOVERY_CODES = Array.from({ length: 10 }, (_, i) => `test${i}-codes`);
 const POLICY = { require_sso: false, require_second_factor: false, etag: '"v1"' };
 const ALL_PERMISSIONS =
-  'organization members service_accounts projects accounts sharing signing_keys credentials streams consumers kv objects messages billing'
+  'organization members service_accounts projects accounts sharing signing_keys credentials streams consumers kv objects messages schemas connectors billing'
     .split(' ')
     .flatMap((kind) => [`${kind}:read`, `${kind}:write`])
     .concat('audit:read');

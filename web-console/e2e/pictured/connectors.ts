@@ -1,0 +1,16 @@
+import { addConnectors, CONNECTOR } from '../../testing/responses/connectors';
+import { A, type Shot } from './shot';
+
+const before: Shot['before'] = (api) => addConnectors(api.state);
+
+export const CONNECTORS: readonly Shot[] = [
+  { name: 'connectors', path: `${A}/connectors`, before },
+  { name: 'connector-create', path: `${A}/connectors/~new`, state: 'fresh' },
+  { name: 'connector', path: `${A}/connectors/${CONNECTOR.id}`, before },
+  {
+    name: 'connector-edit',
+    path: `${A}/connectors/${CONNECTOR.id}/edit`,
+    before,
+    act: (page) => page.getByText('Certificates', { exact: true }).click(),
+  },
+];

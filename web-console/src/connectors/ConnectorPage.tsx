@@ -1,0 +1,157 @@
+import { Menu } from '@mantine/core';
+import { Link, useNavigate, useParams } from '@tanstack/react-router';
+import { useState } from 'react';
+import { useRefresh } from '../api/queries';
+import { useWrite } from '../api/use-write';
+import { GuardedLink } from '../frame/GuardedLink';
+import { count } from '../lib/format';
+import { Button } from '../ui/Button';
+import { DangerDialog } from '../ui/DangerDialog';
+import { noteDone } from '../ui/done-notes';
+import { ErrorLine } from '../ui/ErrorPanel';
+import { Listing } from '../ui/Listing';
+import { MoreActions } from '../ui/MoreActions';
+import { PageHead, Section } from '../ui/Page';
+import { Note } from '../ui/states';
+import { actOn, CHANGES, type Connector, deleteConnector, testConnector, useChangeDenied, useConnector } from './api';
+import { Progress, Settings } from './ConnectorFacts';
+import { ConnectorState, TestNote } from './parts';
+import { CAUSES, STATES, TYPES } from './words';
+
+export function ConnectorPage() {
+  const { account, connector } = useParams({ from: '/accounts/$account/connectors/$connector' });
+  return (
+    <Listing query={useConnector(account, connector)} what="the connector" page>
+      {(found) => <Detail key={found.id} connector={found} />}
+    </Listing>
+  );
+}
+
+function Detail({ connector }: { connector: Connector }) {
+  const { account_id: account, name, stream, paused, status } = connector;
+  const denied = useChangeDenied(connector.type);
+  const [dialog, setDialog] = useState<'reset' | 'delete' | null>(null);
+  const test = useWrite({ changes: [], send: () => testConnector(connector) });
+  const toggle = useWrite({ changes: CHANGES, send: () => actOn(connector, paused ? 'resume' : 'pause') });
+  const error = toggle.call.error ?? test.call.error;
+  return (
+    <>
+      <PageHead
+        tab={name}
+        title={<span className="break">{name}</span>}
+        facts={
+          <>
+            <ConnectorState connector={connector} />
+            <span>{TYPES[connector.type]}</span>
+            <span>
+              Stream{' '}
+              <Link className="mono break" to="/accounts/$account/streams/$stream" params={{ account, stream }}>
+                {stream}
+              </Link>
+            </span>
+          </>
+        }
+        actions={
+          <>
+            <Button
+              blocked={denied ?? (test.isPending ? 'The test is under way.' : null)}
+              onClick={() => test.mutate()}
+            >
+              Test connection
+            </Button>
+            <Button look={paused ? 'primary' : 'plain'} blocked={denied} onClick={() => toggle.mutate()}>
+              {paused ? 'Resume' : 'Pause'}
+            </Button>
+            <GuardedLink
+              needs="connectors:write"
+              to="/accounts/$account/connectors/$connector/edit"
+              params={{ account, connector: connector.id }}
+            >
+              Edit
+            </GuardedLink>
+            <MoreActions what="reset, delete" blocked={denied}>
+              <Menu.Item data-autofocus onClick={() => setDialog('reset')}>
+                Reset connector
+              </Menu.Item>
+              <Menu.Item onClick={() => setDialog('delete')}>Delete connector</Menu.Item>
+            </MoreActions>
+          </>
+        }
+      />
+      {error ? (
+        <div className="section first">
+          <ErrorLine error={error} />
+        </div>
+      ) : null}
+      <TestNote busy={test.isPending} result={test.data} />
+      {status.reason ? (
+        <Note
+          tone={status.state === 'stalled' ? 'fault' : status.state === 'retrying' ? 'watch' : 'held'}
+          mark={STATES[status.state].state}
+          title={status.cause ? CAUSES[status.cause] : 'The connector is not copying'}
+          actions={
+            status.cause === 'position_lost' ? (
+              <Button size="compact" blocked={denied} onClick={() => setDialog('reset')}>
+                Reset
+              </Button>
+            ) : null
+          }
+        >
+          <span className="break">{status.reason}</span>
+        </Note>
+      ) : null}
+      <Section title="Progress" first>
+        <Progress connector={connector} />
+      </Section>
+      <Section title="Settings">
+        <Settings connector={connector} />
+      </Section>
+      {dialog ? <Confirm connector={connector} action={dialog} onClose={() => setDialog(null)} /> : null}
+    </>
+  );
+}
+
+function resetWords({ type, start }: Connector): string {
+  if (type === 'rabbitmq_in') return 'Its counts return to zero, and it continues with the messages in the queue.';
+  return start === 'all'
+    ? 'It starts again with the oldest message, so messages that were already copied are copied again.'
+    : 'It continues with new messages. Those not yet copied are skipped.';
+}
+
+function Confirm({
+  connector,
+  action,
+  onClose,
+}: {
+  connector: Connector;
+  action: 'reset' | 'delete';
+  onClose: () => void;
+}) {
+  const navigate = useNavigate();
+  const refresh = useRefresh();
+  const { lag, copied } = connector.status;
+  const reset = action === 'reset';
+  return (
+    <DangerDialog
+      opened
+      onClose={onClose}
+      act={reset ? 'Reset connector' : 'Delete connector'}
+      name={connector.name}
+      impact={[
+        { what: 'Messages copied', figure: count(copied) },
+        { what: 'Not yet copied', figure: lag === null ? 'unknown' : count(lag) },
+      ]}
+      consequence={`${reset ? resetWords(connector) : 'Its position and secrets are deleted. Copied messages stay.'} There is no undo.`}
+      onConfirm={async () => {
+        if (reset) {
+          await actOn(connector, 'reset');
+        } else {
+          await deleteConnector(connector);
+          await navigate({ to: '/accounts/$account/connectors', params: { account: connector.account_id } });
+        }
+        noteDone(reset ? 'Connector reset.' : 'Connector deleted.');
+        await refresh(...CHANGES);
+      }}
+    />
+  );
+}
