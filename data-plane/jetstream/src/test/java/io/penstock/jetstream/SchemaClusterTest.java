@@ -69,6 +69,27 @@ class SchemaClusterTest {
     }
 
     @Test
+    void anOriginDoesNotStoreWhatWasStillUncheckedAtItsMirrorsPromotion() {
+        TestingRegions regions = new TestingRegions("east", "west");
+        TestingRegions.Client east = regions.get(0).a;
+        TestingRegions.Client west = regions.get(1).a;
+        west.stream("S", "'subjects':['s.>']");
+        east.stream("M", "'mirror':{'name':'S'}");
+        west.ok(SET, integers(1));
+        regions.run(2 * SECOND);
+        regions.get(1).loops.schemaDelayNanos = 8 * SECOND;
+        List<TestingNode.Message> answers = west.send("s.a", "1");
+        east.send("$JS.API.STREAM.PROMOTE.M", "");
+        regions.run(10 * SECOND);
+        assertThat(answers).extracting(TestingNode.Message::status).containsExactly("503");
+
+        regions.get(1).loops.schemaDelayNanos = 0;
+        east.ok("STREAM.DELETE.M", "");
+        regions.run(2 * SECOND);
+        assertThat(west.json("s.a", "1").get("seq").asInt()).isOne();
+    }
+
+    @Test
     void aMirrorCopiesUncheckedAndEnforcesOnceItIsPromoted() {
         TestingRegions regions = new TestingRegions("east", "west");
         TestingRegions.Client east = regions.get(0).a;

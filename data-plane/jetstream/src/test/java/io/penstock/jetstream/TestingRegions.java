@@ -81,7 +81,7 @@ final class TestingRegions {
         final Client a;
         GroupHosts hosts;
         private final TestingDisk disk = new TestingDisk();
-        private final TestingLoops loops = new TestingLoops(loop, 1);
+        final TestingLoops loops = new TestingLoops(loop, 1);
         private final TestingLog log = new TestingLog(loops.all().get(1));
         private final TestingStoreFactory stores = new TestingStoreFactory();
         private HostedGroup group;

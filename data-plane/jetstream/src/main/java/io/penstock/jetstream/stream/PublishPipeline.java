@@ -3,6 +3,7 @@ package io.penstock.jetstream.stream;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.Interest;
+import io.penstock.jetstream.account.Standing;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.PublishResult;
@@ -15,6 +16,7 @@ import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.schedule.TimeZones;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
@@ -40,6 +42,9 @@ final class PublishPipeline {
 
     /** Null unless the stream has had schemas. */
     private SchemaGate gate;
+
+    /** The subjects that a promoted mirror has left to a stream with a gate; null while none supersedes it. */
+    private List<String> remainingSubjects;
 
     PublishPipeline(StreamWriter writer, Ownership ownership) {
         this.writer = writer;
@@ -127,6 +132,11 @@ final class PublishPipeline {
             return;
         }
         if (!passesGate(command)) {
+            return;
+        }
+        if (remainingSubjects != null && !Interest.covers(remainingSubjects, command.subject())) {
+            // The mirror may have stopped copying while the message waited for its check.
+            command.missed();
             return;
         }
         if (command.refusal() != null && command.batch() == null && command.fast() == null) {
@@ -269,7 +279,16 @@ final class PublishPipeline {
         }
     }
 
+    void regionsChanged() {
+        if (gate != null) {
+            Standing standing =
+                    writer.account().remote().standing(writer.machine().config());
+            remainingSubjects = standing.successor() == null ? null : standing.subjects();
+        }
+    }
+
     void reconfigured() {
+        regionsChanged();
         writer.replies().reconfigured();
         quota.reconfigured();
         if (!writer.machine().config().allowBatched()) {

@@ -276,6 +276,7 @@ public final class StreamLeader implements StreamEvents {
 
     /** The account's streams in other regions have changed. */
     void regionsChanged() {
+        publishes.regionsChanged();
         if (serving) {
             subscriptions.all(machine.config());
         }
