@@ -7,6 +7,7 @@ run_bench() {
   if [ "${1:-}" = console ]; then shift; bench_console "$@"; return; fi
   if [ "${1:-}" = tenants ]; then shift; bench_tenants "$@"; return; fi
   if [ "${1:-}" = restarts ]; then shift; bench_restarts "$@"; return; fi
+  if [ "${1:-}" = connectors ]; then shift; . "$ROOT/scripts/connectors.sh"; bench_connectors "$@"; return; fi
   local jar=$ROOT/data-plane/benchmarks/target/penstock-benchmarks.jar
   install_go_tools
   [ -x "$SERVER_DIST/nats-server" ] || build_server

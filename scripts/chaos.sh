@@ -2,6 +2,7 @@
 . "$ROOT/scripts/tools.sh"
 
 run_chaos() {
+  if [ "${1:-}" = connectors ]; then shift; . "$ROOT/scripts/connectors.sh"; chaos_connectors "$@"; return; fi
   local jar=$ROOT/data-plane/chaos/target/penstock-chaos.jar apart= server=
   need_java
   [ -x "$SERVER_DIST/nats-server" ] || build_server
