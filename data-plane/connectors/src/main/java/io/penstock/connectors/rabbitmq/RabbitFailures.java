@@ -27,7 +27,7 @@ final class RabbitFailures {
             } else if (text.startsWith("Message body is too large")) {
                 return ConnectorException.stall(
                         Cause.MESSAGE,
-                        "The queue's next message is too large for the stream or a dead letter. Remove it from the queue.");
+                        "The queue's next message is too large for the stream or a dead letter. Pause the connector, remove the message from the queue, and resume.");
             } else if (cause instanceof ShutdownSignalException signal) {
                 if (signal.getReason() instanceof AMQP.Channel.Close close) {
                     return refusal(close.getReplyCode(), close.getReplyText());

@@ -18,9 +18,15 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedSet;
 
-/** Copies a queue into the stream at least once: a delivery is acknowledged after the stream has stored it. */
+/**
+ * Copies a queue into the stream at least once: a delivery is acknowledged after the stream has stored it.
+ *
+ * <p>A quorum queue drops a message that is returned too often, and each lost connection returns its deliveries. The connector
+ * therefore never asks RabbitMQ again for a message that it still cannot store.
+ */
 public final class RabbitIn implements Connector {
     private static final int MAX_PREFETCH = 1_000;
     private static final int ROUNDS_PER_STREAM_CHECK = 64;
@@ -28,16 +34,24 @@ public final class RabbitIn implements Connector {
 
     @Override
     public void run(ConnectorContext context) throws InterruptedException {
+        int prefetch = MAX_PREFETCH;
         while (!context.stop().isRequested()) {
-            try {
-                consume(context, MAX_PREFETCH, Long.MAX_VALUE);
+            try (StreamWriter<Received> writer = StreamWriter.open(context)) {
+                Optional<Received> refused = consume(context, writer, prefetch);
+                if (refused.isPresent()) {
+                    storeCopy(context, writer, refused.get());
+                }
+                prefetch = refused.isPresent() ? 1 : MAX_PREFETCH;
             } catch (ConnectorException failure) {
                 if (failure.category() != Cause.MESSAGE) {
                     throw failure;
                 }
-                // An oversized body ended the connection. The messages before it can only be acknowledged one at a
-                // time.
-                consume(context, 1, MAX_PREFETCH);
+                if (prefetch == 1) {
+                    context.progress().failing(failure);
+                    context.stop().await(Duration.ofNanos(Long.MAX_VALUE));
+                }
+                // An oversized body ends the connection, so the messages before it must come one at a time.
+                prefetch = 1;
             }
         }
     }
@@ -65,15 +79,23 @@ public final class RabbitIn implements Connector {
         }
     }
 
-    /** Keeps its deliveries while the stream refuses them, because a quorum queue drops a message that is returned too often. */
-    private static void consume(ConnectorContext context, int prefetch, long maxRounds) throws InterruptedException {
-        try (StreamWriter<Received> writer = StreamWriter.open(context);
-                RabbitConnection connection = RabbitConnection.open(context.remote(), context.stop());
+    /**
+     * Copies over one connection, and keeps its deliveries while the stream refuses them.
+     *
+     * @return the message that the stream was refusing when the connection ended
+     */
+    private static Optional<Received> consume(ConnectorContext context, StreamWriter<Received> writer, int prefetch)
+            throws InterruptedException {
+        long maxRounds = prefetch == 1 ? MAX_PREFETCH : Long.MAX_VALUE;
+        SequencedSet<Received> unsettled = new LinkedHashSet<>();
+        int failures = 0;
+        try (RabbitConnection connection = RabbitConnection.open(context.remote(), context.stop());
                 QueueConsumer queue = new QueueConsumer(connection, context.definition())) {
             queue.start(prefetch);
-            Batch batch = new Batch(queue, writer, context.progress(), new LinkedHashSet<>());
-            int failures = 0;
-            for (long round = 0; round < maxRounds && !context.stop().isRequested(); round++) {
+            Batch batch = new Batch(queue, writer, context.progress(), unsettled);
+            for (long round = 0;
+                    (round < maxRounds || failures > 0) && !context.stop().isRequested();
+                    round++) {
                 if (batch.unsettled().isEmpty()) {
                     queue.takeInto(batch.unsettled(), POLL_WAIT);
                 }
@@ -83,7 +105,7 @@ public final class RabbitIn implements Connector {
                     if (round % ROUNDS_PER_STREAM_CHECK == 0
                             && !writer.currentStream().equals(writer.stream())) {
                         // The stream was created again, and loop detection needs its new identity.
-                        return;
+                        break;
                     }
                     // A retry sends only the first message, so that the later ones are not stored again and again.
                     batch.store(failures == 0 ? MAX_PREFETCH : 1);
@@ -97,8 +119,35 @@ public final class RabbitIn implements Connector {
                     throw e;
                 }
             }
-        } catch (IOException | ShutdownSignalException e) {
-            throw RabbitFailures.explain(e);
+            return Optional.empty();
+        } catch (IOException | ShutdownSignalException | ConnectorException e) {
+            if (failures == 0 || unsettled.isEmpty()) {
+                throw RabbitFailures.explain(e);
+            }
+            return Optional.of(unsettled.getFirst());
+        }
+    }
+
+    /** Waits until the stream takes a message that went back to the queue. RabbitMQ will repeat it. */
+    private static void storeCopy(ConnectorContext context, StreamWriter<Received> writer, Received received)
+            throws InterruptedException {
+        for (int failures = 0;
+                !writer.isLoop(received.message()) && !context.stop().isRequested();
+                failures++) {
+            try {
+                writer.publish(received.message(), received);
+                while (!writer.isIdle()) {
+                    for (Outcome<Received> outcome : writer.poll(POLL_WAIT)) {
+                        if (outcome instanceof Outcome.Rejected<Received> rejected) {
+                            writer.reject(rejected.message(), rejected.reason());
+                        }
+                    }
+                }
+                return;
+            } catch (ConnectorException failure) {
+                context.progress().failing(failure);
+                context.stop().await(RETRY_PAUSES.pause(failures));
+            }
         }
     }
 

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -170,12 +171,39 @@ class RabbitTest {
     }
 
     @Test
+    void aLostConnectionIsNotReplacedWhileTheStreamRefusesMessages() throws Exception {
+        redeclareQueue(Map.of("x-queue-type", "quorum", "x-delivery-limit", 1));
+        stream.limit("'max_msgs':1,'discard':'new',");
+        stream.publish("a", "fills the stream");
+        enqueue(1, 2);
+        runIn();
+        stream.awaitFailure(Cause.STREAM);
+        rabbit.control("close_all_connections", "test");
+        connect();
+        for (int attempt = 0; attempt < 2; attempt++) {
+            stream.progress.failure = null;
+            stream.awaitFailure(Cause.STREAM);
+        }
+        assertThat(channel.consumerCount(name)).isZero();
+        stream.limit("");
+        assertThat(stream.message(name, 2).getData()).hasSize(1);
+        assertThat(List.of(stream.message(name, 3), stream.message(name, 4)))
+                .extracting(message -> message.getData().length)
+                .containsExactlyInAnyOrder(1, 2);
+    }
+
+    @Test
     void aRefusedMessageBecomesADeadLetterAndAnOversizedOneStaysInTheQueue() throws Exception {
         stream.onError = Definition.OnError.DEAD_LETTER;
         stream.limit("'max_msg_size':500,");
         enqueue(1_000, 1, RabbitConnection.MAX_BODY_BYTES + 1);
         runIn();
         assertThat(stream.awaitFailure(Cause.MESSAGE)).hasMessageContaining("too large");
+        // Another connection would now fail with another cause.
+        stream.names.clear();
+        Awaitility.await()
+                .during(Duration.ofSeconds(1))
+                .until(() -> stream.progress.failure.category() == Cause.MESSAGE);
         stream.stopConnectors();
         assertThat(stream.message(stream.deadLetters(), 1).getData()).hasSize(1_000);
         assertThat(stream.message(name, 1).getData()).hasSize(1);
