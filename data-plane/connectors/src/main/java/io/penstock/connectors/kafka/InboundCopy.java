@@ -101,7 +101,9 @@ final class InboundCopy {
         Map<TopicPartition, Long> starts = onlyNew ? offsetsSinceCreation(added) : consumer.beginningOffsets(added);
         for (TopicPartition partition : added) {
             long start = saved.offset(partition.partition()).orElse(starts.get(partition));
-            String producer = context.id() + "/" + context.resets() + "/" + topic.id() + "/" + partition.partition();
+            // The time tells two resets apart when a restored database counts them again.
+            String producer = context.id() + "/" + context.resets() + "@"
+                    + context.since().toEpochMilli() + "/" + topic.id() + "/" + partition.partition();
             consumer.seek(partition, start);
             cursors.put(
                     partition,

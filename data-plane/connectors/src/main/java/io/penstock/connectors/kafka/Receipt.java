@@ -3,6 +3,7 @@ package io.penstock.connectors.kafka;
 import io.penstock.connectorapi.Cause;
 import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.connectors.stream.MessageKey;
+import io.penstock.connectors.stream.SentBatch;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -12,8 +13,8 @@ import java.util.Set;
  * Lists the messages of one transaction, as the metadata of an offset that is committed with them. The next runner
  * acknowledges these messages instead of writing them again.
  *
- * <p>The text is stored in tenants' Kafka clusters, so it must stay readable. It is the consumer's creation time and a
- * semicolon, then {@code delta[@redrive time],} for each message, with numbers in base 36.
+ * <p>The text is stored in tenants' Kafka clusters, so it must stay readable. It is the consumer's creation time and the
+ * newest message's time, each with a semicolon, then {@code delta[@redrive time],} for each message. Numbers are in base 36.
  *
  * @param messages how many of the offered messages fit
  */
@@ -23,8 +24,8 @@ record Receipt(String text, int messages) {
 
     private static final int RADIX = 36;
 
-    static Receipt of(Instant consumerCreated, List<MessageKey> keys) {
-        StringBuilder text = new StringBuilder(consumerCreated + ";");
+    static Receipt of(Instant consumerCreated, long newest, List<MessageKey> keys) {
+        StringBuilder text = new StringBuilder(consumerCreated + ";" + Long.toString(newest, RADIX) + ";");
         long previous = 0;
         int messages = 0;
         for (MessageKey key : keys) {
@@ -41,24 +42,25 @@ record Receipt(String text, int messages) {
     }
 
     /** Returns the listed messages, or none if the text belongs to another consumer. */
-    static Set<MessageKey> parse(String text, Instant consumerCreated) {
+    static SentBatch parse(String text, Instant consumerCreated) {
         String prefix = consumerCreated + ";";
         if (!text.startsWith(prefix)) {
-            return Set.of();
+            return SentBatch.NONE;
         }
         Set<MessageKey> keys = new HashSet<>();
         long sequence = 0;
         try {
-            for (String entry : text.substring(prefix.length()).split(",", 0)) {
-                String[] parts = entry.split("@", 2);
+            String[] entries = text.substring(prefix.length()).split("[;,]", 0);
+            for (int i = 1; i < entries.length; i++) {
+                String[] parts = entries[i].split("@", 2);
                 sequence += Long.parseLong(parts[0], RADIX);
                 keys.add(new MessageKey(sequence, parts.length == 1 ? 0 : Long.parseLong(parts[1], RADIX)));
             }
+            return new SentBatch(keys, Long.parseLong(entries[0], RADIX));
         } catch (NumberFormatException e) {
             throw ConnectorException.stall(
                     Cause.POSITION_LOST,
                     "The offset metadata of the connector's Kafka group was changed. Reset the connector.");
         }
-        return keys;
     }
 }

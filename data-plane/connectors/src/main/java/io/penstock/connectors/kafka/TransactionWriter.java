@@ -1,7 +1,7 @@
 package io.penstock.connectors.kafka;
 
-import io.penstock.connectors.stream.MessageKey;
 import io.penstock.connectors.stream.OutboundMessage;
+import io.penstock.connectors.stream.SentBatch;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -31,18 +31,20 @@ final class TransactionWriter implements BatchWriter {
     }
 
     /** Fences earlier producers and returns the messages of the last committed batch. Must precede the first write. */
-    Set<MessageKey> recover(Consumer<?, ?> offsets) {
+    SentBatch recover(Consumer<?, ?> offsets) {
         producer.initTransactions();
         group = offsets.groupMetadata();
         // The consumer waits while a transaction on this offset is still being completed.
         OffsetAndMetadata last = offsets.committed(Set.of(receiptPartition)).get(receiptPartition);
-        return last == null ? Set.of() : Receipt.parse(last.metadata(), consumerCreated);
+        return last == null ? SentBatch.NONE : Receipt.parse(last.metadata(), consumerCreated);
     }
 
     @Override
     public Result write(List<OutboundMessage> batch) throws InterruptedException {
         Receipt receipt = Receipt.of(
-                consumerCreated, batch.stream().map(OutboundMessage::key).toList());
+                consumerCreated,
+                batch.stream().mapToLong(OutboundMessage::time).max().orElseThrow(),
+                batch.stream().map(OutboundMessage::key).toList());
         producer.beginTransaction();
         Result result = records.write(batch.subList(0, receipt.messages()));
         if (result.refusal().isPresent()) {

@@ -44,6 +44,13 @@ final class DurableConsumer {
         return info;
     }
 
+    /** How many more messages a reader can take before it acknowledges any. */
+    static long room(JsonNode info) {
+        long limit = info.at("/config/max_ack_pending").asLong();
+        return Math.min(limit > 0 ? limit : Long.MAX_VALUE, BrokerClient.MAX_IN_FLIGHT_MESSAGES)
+                - info.path("num_ack_pending").asLong();
+    }
+
     /** The unacknowledged messages, without waiting dead letters. */
     List<Pending> pending() throws InterruptedException {
         List<Pending> pending = new ArrayList<>();

@@ -11,7 +11,7 @@ import java.util.List;
 
 /** A message on its way from the stream to an external system. */
 public final class OutboundMessage {
-    private final String streamIdentity;
+    private final StreamDetails stream;
     private final String subject;
     private final String ackSubject;
     private final byte[] payload;
@@ -21,10 +21,11 @@ public final class OutboundMessage {
 
     private final MessageKey key;
     private final long consumerSequence;
+    private final long time;
     private final long remaining;
 
-    OutboundMessage(String streamIdentity, Message delivery) {
-        this.streamIdentity = streamIdentity;
+    OutboundMessage(StreamDetails stream, Message delivery) {
+        this.stream = stream;
         byte[] data = delivery.getData();
         int headerBytes = RawHeaders.headerBytes(delivery.getReplyTo());
         subject = delivery.getSubject();
@@ -41,6 +42,7 @@ public final class OutboundMessage {
         }
         key = new MessageKey(numbers[0], headerBlock.contains("\nPenstock-Redriven:") ? numbers[2] : 0);
         consumerSequence = numbers[1];
+        time = numbers[2];
         remaining = numbers[3];
     }
 
@@ -50,7 +52,13 @@ public final class OutboundMessage {
 
     /** The value of {@code Penstock-Id}, which is the same for every delivery. */
     public String id() {
-        return streamIdentity + "-" + key.sequence();
+        // A memory stream can restart at sequence 1 under the same identity.
+        return stream.identity() + "-" + key.sequence() + (stream.onDisk() ? "" : "-" + time);
+    }
+
+    /** When the message was stored or redriven, in nanoseconds. */
+    public long time() {
+        return time;
     }
 
     public String subject() {
@@ -89,7 +97,7 @@ public final class OutboundMessage {
         }
         headers.add(Header.of(Header.SUBJECT, subject));
         headers.add(Header.of(Header.ID, id()));
-        headers.add(Header.of(Header.VIA, via.append(streamIdentity).toString()));
+        headers.add(Header.of(Header.VIA, via.append(stream.identity()).toString()));
         return headers;
     }
 

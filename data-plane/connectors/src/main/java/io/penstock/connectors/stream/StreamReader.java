@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ import java.util.stream.Collectors;
 public final class StreamReader implements AutoCloseable {
     private static final Duration TAKE_OVER_POLL = Duration.ofMillis(500);
     private static final Duration ACK_RESEND_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration STREAM_CHECK_INTERVAL = Duration.ofSeconds(30);
     private static final byte[] ACK = new byte[0];
 
     private final ConnectorContext context;
@@ -47,10 +49,11 @@ public final class StreamReader implements AutoCloseable {
     private final Map<Long, Ack> unconfirmed = new LinkedHashMap<>();
 
     /** Null until the take-over. */
-    private Set<MessageKey> alreadySent;
+    private SentBatch alreadySent;
 
     private long unsettledBytes;
     private long nextId;
+    private long nextStreamCheck = System.nanoTime();
     private long lastConsumerSequence;
     private volatile long undelivered;
     private boolean deadLettersMayWait;
@@ -84,42 +87,53 @@ public final class StreamReader implements AutoCloseable {
 
     /**
      * Collects what earlier readers left unacknowledged. It acknowledges the messages in {@code sent} and has the others
-     * delivered again in stream order. The first pull does this with an empty set unless the caller has done it.
+     * delivered again in stream order. The first pull does this with an empty batch unless the caller has done it.
      */
-    public void takeOver(Set<MessageKey> sent) throws InterruptedException {
-        alreadySent = Set.copyOf(sent);
+    public void takeOver(SentBatch sent) throws InterruptedException {
+        alreadySent = sent;
         unsettled.clear();
         unsettledBytes = 0;
         held.clear();
-        collectPending(sent.stream().mapToLong(MessageKey::sequence).max().orElse(0));
+        Set<MessageKey> arrived = collectPending();
         new TreeMap<>(held)
-                .forEach((key, subject) -> send(new Ack(subject, sent.contains(key) ? ACK : "-NAK".getBytes(UTF_8))));
+                .forEach(
+                        (key, subject) -> send(new Ack(subject, arrived.contains(key) ? ACK : "-NAK".getBytes(UTF_8))));
         awaitAcks();
     }
 
-    private void collectPending(long lastSent) throws InterruptedException {
+    /** Fills {@link #held}, and returns those of its messages that were sent already. */
+    private Set<MessageKey> collectPending() throws InterruptedException {
+        Set<MessageKey> arrived = new HashSet<>();
         boolean firstPass = true;
         while (true) {
             JsonNode info = consumer.info();
             lastConsumerSequence = info.at("/delivered/consumer_seq").asLong();
             // A new leader may not know of its predecessor's last deliveries.
             long forgotten = Math.min(
-                    lastSent - info.at("/delivered/stream_seq").asLong(),
+                    alreadySent.lastSequence()
+                            - info.at("/delivered/stream_seq").asLong(),
                     info.path("num_pending").asLong());
+            // A restored or rewound consumer can be further behind than it delivers without acknowledgements.
+            forgotten = Math.min(forgotten, DurableConsumer.room(info));
             Set<Long> collected =
                     held.keySet().stream().map(MessageKey::sequence).collect(Collectors.toSet());
             List<DurableConsumer.Pending> missing = consumer.pending().stream()
                     .filter(pending -> pending.due() || !collected.contains(pending.sequence()))
                     .toList();
             if (missing.isEmpty() && forgotten <= 0) {
-                return;
+                return arrived;
             }
             long due = missing.stream().filter(DurableConsumer.Pending::due).count();
             if (context.stop().isRequested()) {
                 throw ConnectorException.retry(Cause.STREAM, "The connector is stopping.");
             } else if (due > 0 || missing.isEmpty()) {
-                fetch(due > 0 ? due : forgotten, BrokerClient.MAX_IN_FLIGHT_BYTES, TAKE_OVER_POLL)
-                        .forEach(message -> held.put(message.key(), message.ackSubject()));
+                for (OutboundMessage message :
+                        fetch(due > 0 ? due : forgotten, BrokerClient.MAX_IN_FLIGHT_BYTES, TAKE_OVER_POLL)) {
+                    held.put(message.key(), message.ackSubject());
+                    if (alreadySent.contains(message)) {
+                        arrived.add(message.key());
+                    }
+                }
             } else {
                 missing.stream()
                         .filter(pending -> !pending.redriven())
@@ -133,7 +147,7 @@ public final class StreamReader implements AutoCloseable {
     /** Returns up to {@code max} further messages, waiting at most {@code wait} for the first. A full window yields none. */
     public List<OutboundMessage> pull(int max, Duration wait) throws InterruptedException {
         if (alreadySent == null) {
-            takeOver(Set.of());
+            takeOver(SentBatch.NONE);
         }
         if (deadLettersMayWait && unconfirmed.isEmpty()) {
             deadLettersMayWait = consumer.checkDeadLetters();
@@ -151,7 +165,7 @@ public final class StreamReader implements AutoCloseable {
             }
             lastConsumerSequence = message.consumerSequence();
             undelivered = message.remaining();
-            if (alreadySent.contains(message.key())) {
+            if (alreadySent.contains(message)) {
                 send(new Ack(message.ackSubject(), ACK));
             } else if (held.putIfAbsent(message.key(), message.ackSubject()) == null) {
                 unsettled.put(message.key(), message);
@@ -164,7 +178,20 @@ public final class StreamReader implements AutoCloseable {
         } else {
             context.progress().lag(undelivered + unsettled.size());
         }
+        if (undelivered == 0 && unsettled.isEmpty() && System.nanoTime() - nextStreamCheck >= 0) {
+            checkStream().requireNoSuccessor();
+            nextStreamCheck = System.nanoTime() + STREAM_CHECK_INTERVAL.toNanos();
+        }
         return fresh;
+    }
+
+    /** Throws if another stream has the name now, because its messages must not get the old stream's ids. */
+    private StreamDetails checkStream() throws InterruptedException {
+        StreamDetails current = StreamDetails.fetch(broker, stream.name());
+        if (!current.identity().equals(stream.identity())) {
+            throw ConnectorException.retry(Cause.STREAM, "The stream was restored or created again.");
+        }
+        return current;
     }
 
     /** The pulled messages that are neither acknowledged nor rejected, in delivery order. */
@@ -213,6 +240,7 @@ public final class StreamReader implements AutoCloseable {
         context.progress().failing(failure);
         awaitAcks();
         if (!context.stop().await(time)) {
+            checkStream();
             JsonNode info = consumer.info();
             reportLag(info);
             if (info.path("num_ack_pending").asLong() < unsettled.size()) {
@@ -235,7 +263,7 @@ public final class StreamReader implements AutoCloseable {
             if (received == null) {
                 throw BrokerClient.unavailable();
             } else if (isDelivery(received)) {
-                messages.add(new OutboundMessage(stream.identity(), received));
+                messages.add(new OutboundMessage(stream, received));
                 bytes += messages.getLast().size();
             } else if (broker.requestId(received) != id) {
                 confirm(received);

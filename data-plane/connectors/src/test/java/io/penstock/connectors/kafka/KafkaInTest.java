@@ -176,6 +176,11 @@ class KafkaInTest extends KafkaFixture {
         assertThat(stored(2)).containsExactly("kept", "kept");
         reset.finish();
 
+        stream.progress.savePositions(Map.of());
+        Run afterDatabaseRestore = run(new KafkaIn(), 1, Instant.EPOCH.plusSeconds(1));
+        assertThat(stored(3)).containsOnly("kept");
+        afterDatabaseRestore.finish();
+
         stream.call("STREAM.DELETE." + stream.name, "");
         stream.call("STREAM.CREATE." + stream.name, "{'name':'" + stream.name + "'}");
         assertThat(runIn().failure()).hasMessageContaining("another stream");

@@ -125,6 +125,25 @@ class KafkaOutTest extends KafkaFixture {
     }
 
     @Test
+    void aReceiptDoesNotCoverLaterMessagesWithTheSameSequences() throws Exception {
+        stream.call("STREAM.DELETE." + stream.name, "");
+        stream.call(
+                "STREAM.CREATE." + stream.name,
+                "{'name':'@','subjects':['@.>'],'storage':'memory'}".replace("@", stream.name));
+        publish(List.of("before"));
+        Run first = runOut(new KafkaOut());
+        written("%s");
+        first.finish();
+        servers.broker.kill();
+        servers.broker.start();
+        await(() -> stream.count(stream.name) == 0);
+        publish(List.of("after"));
+        runOut(new KafkaOut());
+        assertThat(written("%s")).containsExactly("before", "after");
+        assertThat(topic.witness("%h")).as("the headers with Penstock-Id").doesNotHaveDuplicates();
+    }
+
+    @Test
     void aNewConsumerIgnoresTheOldReceipt() throws Exception {
         publish(List.of("again"));
         Run first = runOut(new KafkaOut());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.penstock.connectors.stream.MessageKey;
+import io.penstock.connectors.stream.SentBatch;
 import java.time.Instant;
 import java.util.List;
 import java.util.Random;
@@ -16,10 +17,10 @@ class ReceiptTest {
     @Test
     void keepsItsStoredForm() {
         List<MessageKey> keys = List.of(new MessageKey(36, 0), new MessageKey(37, 0), new MessageKey(2, 71));
-        String text = "2026-01-02T03:04:05.000000006Z;10,1,-z@1z,";
-        assertThat(Receipt.of(CREATED, keys)).isEqualTo(new Receipt(text, 3));
-        assertThat(Receipt.parse(text, CREATED)).containsExactlyInAnyOrderElementsOf(keys);
-        assertThat(Receipt.parse(text, CREATED.plusNanos(1))).isEmpty();
+        String text = "2026-01-02T03:04:05.000000006Z;20;10,1,-z@1z,";
+        assertThat(Receipt.of(CREATED, 72, keys)).isEqualTo(new Receipt(text, 3));
+        assertThat(Receipt.parse(text, CREATED)).isEqualTo(new SentBatch(Set.copyOf(keys), 72));
+        assertThat(Receipt.parse(text, CREATED.plusNanos(1))).isEqualTo(SentBatch.NONE);
         assertThatThrownBy(() -> Receipt.parse(text + "?", CREATED)).hasMessageContaining("Reset the connector");
     }
 
@@ -29,8 +30,9 @@ class ReceiptTest {
                 .longs(1_000, 1, Long.MAX_VALUE)
                 .mapToObj(n -> new MessageKey(n, n % 2 * n))
                 .toList();
-        Receipt receipt = Receipt.of(CREATED, keys);
+        Receipt receipt = Receipt.of(CREATED, 72, keys);
         assertThat(receipt.text()).hasSizeBetween(Receipt.MAX_BYTES - 30, Receipt.MAX_BYTES);
-        assertThat(Receipt.parse(receipt.text(), CREATED)).isEqualTo(Set.copyOf(keys.subList(0, receipt.messages())));
+        assertThat(Receipt.parse(receipt.text(), CREATED).keys())
+                .isEqualTo(Set.copyOf(keys.subList(0, receipt.messages())));
     }
 }

@@ -4,10 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.connectorapi.Cause;
+import io.penstock.connectorapi.ConnectorConsumer;
 import io.penstock.connectorapi.ConnectorSecrets;
 import io.penstock.connectorapi.ConnectorType;
 import io.penstock.connectorapi.Definition;
 import io.penstock.connectors.spi.ConnectorContext;
+import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.testkit.ServerProcess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +23,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("connectors")
@@ -65,7 +70,7 @@ class StreamTest {
         }
         try (StreamReader second = StreamReader.open(context)) {
             // The broker has no record of delivering 5, as after the loss of a leader.
-            second.takeOver(Set.of(new MessageKey(2, 0), new MessageKey(5, 0)));
+            second.takeOver(new SentBatch(Set.of(new MessageKey(2, 0), new MessageKey(5, 0)), Long.MAX_VALUE));
             assertThat(stream.consumer("num_pending")).isEqualTo(1);
             assertThat(stream.consumer("num_ack_pending")).isEqualTo(3);
             assertThat(pull(second, 4))
@@ -75,11 +80,50 @@ class StreamTest {
     }
 
     @Test
+    @Timeout(90)
+    void takesOverAConsumerThatIsFarBehindWhatWasSent() throws Exception {
+        ConnectorContext context = context();
+        stream.call(
+                "CONSUMER.CREATE." + stream.consumerPath(),
+                "{'stream_name':'" + stream.name + "','config':"
+                        + ConnectorConsumer.config(stream.name, context.definition())
+                                .put("max_ack_pending", 2) + "}");
+        for (int i = 0; i < 4; i++) {
+            stream.publish("a", "m");
+        }
+        try (StreamReader reader = StreamReader.open(context)) {
+            reader.takeOver(new SentBatch(Set.of(new MessageKey(4, 0)), Long.MAX_VALUE));
+            assertThat(pull(reader, 2))
+                    .extracting(message -> message.key().sequence())
+                    .containsExactly(1L, 2L);
+        }
+    }
+
+    @Test
+    void noticesAStreamThatWasReplacedDuringAPause() throws Exception {
+        try (StreamReader reader = StreamReader.open(context())) {
+            stream.call("STREAM.DELETE." + stream.name, "");
+            stream.call("STREAM.CREATE." + stream.name, "{'name':'" + stream.name + "'}");
+            context();
+            assertThatThrownBy(() -> reader.pause(ConnectorException.retry(Cause.UNREACHABLE, "away"), Duration.ZERO))
+                    .hasMessageContaining("created again");
+        }
+    }
+
+    @Test
+    void namesThePromotedMirrorThatReplacedTheStream() throws Exception {
+        ObjectNode info = stream.call("STREAM.INFO." + stream.name, "").deepCopy();
+        info.putObject("superseded_by").put("region", "west").put("stream", "WEST");
+        assertThatThrownBy(StreamDetails.of(stream.name, info)::requireNoSuccessor)
+                .hasMessageContaining("mirror WEST");
+    }
+
+    @Test
     void refusesToOvertakeAMessageThatWentElsewhere() throws Exception {
         ConnectorContext context = context();
         try (StreamReader one = StreamReader.open(context);
                 StreamReader other = StreamReader.open(context)) {
-            one.takeOver(Set.of());
+            one.takeOver(SentBatch.NONE);
             stream.publish("a", "1");
             stream.publish("a", "2");
             pull(other, 1);
