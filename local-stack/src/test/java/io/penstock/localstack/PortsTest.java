@@ -14,10 +14,10 @@ class PortsTest {
     void defaultPortsAreAllDifferent() {
         assertThat(Ports.defaults(3, 1).byUse().values())
                 .doesNotHaveDuplicates()
-                .hasSize(26);
+                .hasSize(27);
         assertThat(Ports.defaults(3, 2).byUse().values())
                 .doesNotHaveDuplicates()
-                .hasSize(50);
+                .hasSize(52);
     }
 
     @Test
@@ -32,6 +32,7 @@ class PortsTest {
         Ports completed = released.completed();
 
         assertThat(completed.console()).isEqualTo(20000);
+        assertThat(completed.connectors()).hasSize(1);
         assertThat(completed.regions()).isEqualTo(1);
         assertThat(completed.byUse().values()).doesNotHaveDuplicates().doesNotContain(0);
         assertThat(completed.completed()).isEqualTo(completed);

@@ -30,6 +30,7 @@ class PreflightTest {
                     free.keycloakHealth(),
                     free.accountService(),
                     free.billing(),
+                    free.connectors(),
                     free.nodes(),
                     1);
             StackHome home = StackHome.at(folder.resolve("home"));

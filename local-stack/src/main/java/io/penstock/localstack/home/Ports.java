@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
  * @param keycloakHealth its health endpoint
  * @param accountService internal REST of the account-service
  * @param billing internal REST of billing; 0 in the state of a release without billing
+ * @param connectors health and metrics of each region's connector worker; empty in the state of a release without them
  * @param nodes those of the broker nodes, in the order of their names
  * @param regions how many regions share the nodes evenly, in that order
  */
@@ -36,6 +37,7 @@ public record Ports(
         int keycloakHealth,
         int accountService,
         int billing,
+        List<Integer> connectors,
         List<NodePorts> nodes,
         int regions) {
     /** How many nodes a stack has unless somebody says otherwise: one a zone. */
@@ -43,6 +45,7 @@ public record Ports(
 
     private static final int DEFAULT_ACCOUNT_SERVICE = 8090;
     private static final int DEFAULT_BILLING = 8091;
+    private static final int DEFAULT_CONNECTORS = 8092;
     private static final int DEFAULT_LEAF = 7422;
     private static final int FIRST_RANDOM = 20_000;
     private static final int LAST_RANDOM = 31_999;
@@ -50,6 +53,7 @@ public record Ports(
     private static final int PER_NODE = 7;
 
     public Ports {
+        connectors = connectors == null ? List.of() : List.copyOf(connectors);
         nodes = nodes == null ? defaultNodes(DEFAULT_NODES, 1) : List.copyOf(nodes);
         regions = Math.max(1, regions);
     }
@@ -70,6 +74,9 @@ public record Ports(
                 9180,
                 DEFAULT_ACCOUNT_SERVICE,
                 DEFAULT_BILLING,
+                IntStream.range(DEFAULT_CONNECTORS, DEFAULT_CONNECTORS + regions)
+                        .boxed()
+                        .toList(),
                 defaultNodes(nodes, regions),
                 regions);
     }
@@ -88,14 +95,17 @@ public record Ports(
      * @param nodes in each region
      */
     public static Ports random(int nodes, int regions) {
-        int[] port = free(OTHERS + PER_NODE * nodes * regions);
+        int[] port = free(OTHERS + regions + PER_NODE * nodes * regions);
+        List<Integer> ofWorkers =
+                IntStream.of(port).skip(OTHERS).limit(regions).boxed().toList();
         List<NodePorts> ofNodes = new ArrayList<>();
-        for (int i = OTHERS; i < port.length; i += PER_NODE) {
+        for (int i = OTHERS + regions; i < port.length; i += PER_NODE) {
             int gateway = regions > 1 ? port[i + 6] : 0;
             ofNodes.add(
                     new NodePorts(port[i], port[i + 1], port[i + 2], port[i + 3], port[i + 4], port[i + 5], gateway));
         }
-        return new Ports(port[0], port[1], port[2], port[3], port[4], port[5], port[6], port[7], ofNodes, regions);
+        return new Ports(
+                port[0], port[1], port[2], port[3], port[4], port[5], port[6], port[7], ofWorkers, ofNodes, regions);
     }
 
     private static int[] free(int count) {
@@ -113,16 +123,30 @@ public record Ports(
         return port;
     }
 
-    /** These ports, with free ones for billing and leaf nodes if an earlier release chose them. */
+    /** These ports, with free ones for billing, connectors and leaf nodes if an earlier release chose them. */
     public Ports completed() {
         Set<Integer> taken = new HashSet<>(byUse().values());
         int forBilling = billing == 0 ? choose(DEFAULT_BILLING, taken) : billing;
+        List<Integer> ofWorkers = new ArrayList<>(connectors);
+        while (ofWorkers.size() < regions) {
+            ofWorkers.add(choose(DEFAULT_CONNECTORS + ofWorkers.size(), taken));
+        }
         List<NodePorts> ofNodes = new ArrayList<>();
         for (NodePorts node : nodes) {
             ofNodes.add(node.leaf() == 0 ? node.withLeaf(choose(DEFAULT_LEAF + ofNodes.size(), taken)) : node);
         }
         return new Ports(
-                console, mail, smtp, postgres, keycloak, keycloakHealth, accountService, forBilling, ofNodes, regions);
+                console,
+                mail,
+                smtp,
+                postgres,
+                keycloak,
+                keycloakHealth,
+                accountService,
+                forBilling,
+                ofWorkers,
+                ofNodes,
+                regions);
     }
 
     /** The usual port if this stack has the default ports and it is free, else any free one; adds it to {@code taken}. */
@@ -161,6 +185,9 @@ public record Ports(
             }
         }
         uses.put("console", console);
+        for (int i = 0; i < connectors.size(); i++) {
+            uses.put("connector worker " + (i + 1), connectors.get(i));
+        }
         return uses;
     }
 

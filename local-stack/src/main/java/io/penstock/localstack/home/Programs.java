@@ -44,6 +44,10 @@ public record Programs(Path root, boolean packaged) {
         return quarkus("billing", "billing");
     }
 
+    public Path connectors() {
+        return either("data-plane/connectors/target/penstock-connectors.jar", "lib/connectors/penstock-connectors.jar");
+    }
+
     /** The jar of {@code penstock-admin}. */
     public Path admin() {
         return either("deploy/admin/target/penstock-admin.jar", "lib/admin/penstock-admin.jar");
@@ -81,7 +85,8 @@ public record Programs(Path root, boolean packaged) {
     /** One message for each program that a start needs and that is not there. */
     public List<String> missing() {
         String remedy = packaged ? " is missing: unpack the archive again" : " is not built: run ./penstock build";
-        return List.of(broker(), accountService(), controlPlane(), billing(), admin(), keycloak()).stream()
+        return List.of(broker(), accountService(), controlPlane(), billing(), connectors(), admin(), keycloak())
+                .stream()
                 .filter(program -> !Files.exists(program))
                 .map(program -> root.relativize(program) + remedy)
                 .toList();

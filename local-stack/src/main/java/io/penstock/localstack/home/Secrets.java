@@ -74,6 +74,16 @@ public record Secrets(
         return Base64.getEncoder().encodeToString(derived("operator statement"));
     }
 
+    /** Base64 of the 32 bytes that sign a connector worker's requests to the control plane. */
+    public String heartbeatStatement() {
+        return Base64.getEncoder().encodeToString(derived("heartbeat statement"));
+    }
+
+    /** Base64 of the 32 bytes that sign a connector worker's requests to account-service. */
+    public String grantStatement() {
+        return Base64.getEncoder().encodeToString(derived("grant statement"));
+    }
+
     private String derivedPassword(String purpose) {
         return HexFormat.of().formatHex(derived(purpose), 0, 16);
     }

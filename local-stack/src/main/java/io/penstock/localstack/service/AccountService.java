@@ -43,6 +43,7 @@ public final class AccountService implements Service {
         variables.put("QUARKUS_DATASOURCE_USERNAME", "account_service");
         variables.put("QUARKUS_DATASOURCE_PASSWORD", stack.secrets().accountDatabase());
         variables.put("PENSTOCK_STATEMENT_SECRET", stack.secrets().statement());
+        variables.put("PENSTOCK_STATEMENT_CONNECTORS_SECRET", stack.secrets().grantStatement());
         variables.put("PENSTOCK_STATEMENT_BILLING_SECRET", stack.secrets().meteringStatement());
         variables.put("PENSTOCK_STATEMENT_OPERATOR_SECRET", stack.secrets().operatorStatement());
         variables.put("PENSTOCK_KEYSTORE_DIR", folder.resolve("keys").toString());

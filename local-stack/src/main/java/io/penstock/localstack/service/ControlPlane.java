@@ -38,6 +38,7 @@ public final class ControlPlane implements Service {
                 "PENSTOCK_ACCOUNT_SERVICE_URL",
                 "http://127.0.0.1:" + stack.ports().accountService());
         variables.put("PENSTOCK_STATEMENT_SECRET", stack.secrets().statement());
+        variables.put("PENSTOCK_STATEMENT_CONNECTORS_SECRET", stack.secrets().heartbeatStatement());
         variables.put("PENSTOCK_BILLING_URL", stack.billingUrl());
         variables.put("PENSTOCK_BILLING_SECRET", stack.secrets().billingStatement());
         variables.put("PENSTOCK_PUBLIC_URL", stack.consoleUrl());

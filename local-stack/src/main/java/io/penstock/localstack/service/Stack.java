@@ -43,6 +43,7 @@ public record Stack(Path root, StackHome home, Ports ports, Secrets secrets) {
             case Billing _ -> Stream.concat(nodes.stream(), Stream.of("mail")).toList();
             case ControlPlane _ ->
                 Stream.concat(nodes.stream(), Stream.of("mail", "keycloak")).toList();
+            case ConnectorWorker _ -> List.of("control-plane");
             default -> List.of();
         };
     }
@@ -85,6 +86,7 @@ public record Stack(Path root, StackHome home, Ports ports, Secrets secrets) {
                 List.of(new Postgres(this), new MailSink(this), new AccountService(this), new Keycloak(this)));
         services.addAll(nodes());
         services.addAll(List.of(new Billing(this), new ControlPlane(this)));
+        IntStream.range(0, ports.regions()).forEach(region -> services.add(new ConnectorWorker(this, region)));
         return services;
     }
 
