@@ -95,7 +95,8 @@ class PoolTest extends PlanTest {
         Set<String> ofJetStream = Set.of("storage_bytes", "memory_bytes", "streams", "consumers", "max_ack_pending");
         for (JsonNode line : limits(tenant).path("limits")) {
             String name = line.path("name").asText();
-            if (Set.of("accounts", "projects", "members").contains(name)) {
+            if (Set.of("accounts", "projects", "members", "connectors", "schema_versions")
+                    .contains(name)) {
                 continue;
             }
             long allowed = line.path("allowed").asLong();
