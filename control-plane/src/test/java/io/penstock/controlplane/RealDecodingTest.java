@@ -12,8 +12,6 @@ import io.penstock.controlplane.testing.Tenant;
 import io.penstock.schema.Binding;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -117,11 +115,11 @@ class RealDecodingTest extends ApiTest {
 
     /** A search may answer in several pages. */
     private List<String> search(String parameter, String value) {
-        String query = "?" + parameter + "=" + URLEncoder.encode(value, StandardCharsets.UTF_8);
+        String query = "?" + parameter + "=" + value;
         Answer page = get(query);
         List<String> found = new ArrayList<>(page.body().findValuesAsText("seq"));
         while (page.body().at("/page/next").isTextual()) {
-            page = get(query + "&page%5Bafter%5D=" + page.text("page.next"));
+            page = get(query + "&page[after]=" + page.text("page.next"));
             found.addAll(page.body().findValuesAsText("seq"));
         }
         return found;

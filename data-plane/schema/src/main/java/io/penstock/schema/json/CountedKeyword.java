@@ -39,6 +39,8 @@ final class CountedKeyword implements KeywordValidator {
                 value -> ValueKeywords.numberSteps(value) + ValueKeywords.numberSteps(argument);
             case "minLength", "maxLength" ->
                 value -> value.isTextual() ? value.textValue().length() / Budget.STEP_BYTES : 0;
+            // The library builds this error without passing it to the context.
+            case "oneOf" -> _ -> Evaluation.ERROR_STEPS + 2L * argument.size();
             case "pattern" -> value -> value.isTextual() ? patterns.getFirst().steps(value.textValue()) : 0;
             case "patternProperties", "additionalProperties" -> value -> nameSteps(value, patterns);
             case "propertyNames" -> value -> nameSteps(value, patterns);

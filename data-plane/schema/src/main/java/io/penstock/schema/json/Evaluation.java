@@ -18,7 +18,7 @@ final class Evaluation extends ExecutionContext {
     /** Bounds keywords inside keywords, including those reached through {@code $ref}. */
     static final int MAX_DEPTH = 400;
 
-    private static final int ERROR_STEPS = 16;
+    static final int ERROR_STEPS = 16;
     private static final int FORMAT_STEPS = 200;
     private static final int MAX_RULES_SHOWN = 3;
     private static final int MAX_ERRORS_READ = 100;

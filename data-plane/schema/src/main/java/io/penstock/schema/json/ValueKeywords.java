@@ -111,7 +111,13 @@ final class ValueKeywords implements KeywordValidator {
         budget.spend(2 + numberSteps(value));
         switch (value.getNodeType()) {
             case STRING -> append(value.textValue(), key, budget);
-            case NUMBER -> key.append(value.decimalValue().stripTrailingZeros());
+            case NUMBER -> {
+                budget.spend(value.isLong() ? 0 : value.decimalValue().precision());
+                key.append(
+                        value.isLong()
+                                ? value.asText()
+                                : value.decimalValue().stripTrailingZeros().toPlainString());
+            }
             case ARRAY -> {
                 key.append('[');
                 value.forEach(item -> append(item, key, budget));
