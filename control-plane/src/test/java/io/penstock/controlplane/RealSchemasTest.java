@@ -137,7 +137,7 @@ class RealSchemasTest extends ApiTest {
                 .replaceAll(".*/v1/", "/v1/");
         RealClient.until(api, snapshot, "state", "ready");
         api.post(snapshot + "/actions/restore", Map.of("name", "COPY", "subjects", List.of("copy.>")));
-        RealClient.until(api, snapshot, "state", "ready");
+        RealClient.until(api, snapshot, "restore.state", "done");
         assertThat(publish("copy.created", "{}")).isEqualTo(VIOLATION);
         registry.register("orders", ANY_OBJECT);
         assertThat(publish("copy.created", "{}")).isZero();

@@ -71,10 +71,7 @@ class Bindings {
         }
         if (seen.isPresent()) {
             queue.settle(caller.orgId(), account, List.of(seen.get()));
-            return view(
-                    stream,
-                    row(account, stream, Permission.STREAMS_READ),
-                    seen.get().status());
+            return view(stream, rowFor(account, seen.get()), seen.get().status());
         }
         queue.settle(caller.orgId(), account, stream);
         BindingEntity left = row(account, stream, Permission.STREAMS_READ)
@@ -183,6 +180,16 @@ class Bindings {
         } catch (ProblemException unanswered) {
             return MissingNode.getInstance();
         }
+    }
+
+    /** A row that was synced with an earlier stream of this name is shown as pending. */
+    private Optional<BindingEntity> rowFor(String account, SeenStream stream) {
+        Optional<BindingEntity> detached = row(account, stream.name(), Permission.STREAMS_READ);
+        detached.filter(row ->
+                        row.state == BindingState.SYNCED && !stream.created().equals(row.streamCreated))
+                .ifPresent(
+                        row -> row.enter(BindingState.PENDING, "The stream is new and has not got its bindings yet."));
+        return detached;
     }
 
     private Optional<BindingEntity> row(String account, String stream, Permission permission) {
