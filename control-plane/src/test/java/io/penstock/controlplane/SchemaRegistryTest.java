@@ -303,6 +303,53 @@ class SchemaRegistryTest extends PlanTest {
     }
 
     @Test
+    void aStreamThatNeverGotItsBindingsStopsNoSerializer() throws SQLException {
+        boundStream();
+        bean(TestingBroker.class).unreachable(tenant.account());
+        PostgresResource.force("update schema_binding set applied_revision = 0, state = 'PENDING' where account_id = '"
+                + tenant.account() + "'");
+        assertVersion(registry.post("/subjects/a", avro("id")), 1, 1);
+        assertVersion(registry.register("a", avro()), 2, 2);
+        bean(TestingBroker.class).reachable(tenant.account());
+    }
+
+    @Test
+    void theBindingsOfDeletedStreamsAreBounded() throws SQLException {
+        boundStream();
+        PostgresResource.force("""
+                insert into schema_binding select id || n, org_id, account_id, stream || n, bindings, names, null, false,
+                  case when n < 500 then 'NO_STREAM' else 'SYNCED' end, null, 0, 0, 0, null
+                from schema_binding, generate_series(1, 501) n where account_id = '%s'""".formatted(tenant.account()));
+        assertThat(Stream.of("S500", "S501")
+                        .map(stream ->
+                                tenant.api().get(registry.bindings(stream)).status()))
+                .containsExactlyInAnyOrder(200, 404);
+    }
+
+    @Test
+    void aNewVersionCannotTurnABindingToAnotherMessage() {
+        Map<String, Object> binding = with(boundStream(), "schema", "p");
+        registry.register("p", schema("PROTOBUF", "message Order {}"));
+        registry.bind("S", binding);
+        assertVersion(registry.register("p", schema("PROTOBUF", "message Order {} message Item {}")), 2, 3);
+        Map<String, Object> reordered = schema("PROTOBUF", "message Item {} message Order {}");
+        assertRefused(registry.register("p", reordered), 42201, "from Order to Item");
+        registry.bind("S", with(binding, "message_type", "Order"));
+        assertVersion(registry.register("p", reordered), 3, 4);
+    }
+
+    @Test
+    void anAvroDefaultThatDoesNotFitCanOnlyBeImported() {
+        Map<String, Object> lax =
+                schema("AVRO", "{'type':'record','name':'R','fields':[{'name':'a','type':'string','default':null}]}");
+        assertRefused(registry.register("a", lax), 42201, "does not fit");
+        registry.put("/mode", "mode", "IMPORT");
+        assertVersion(registry.register("a", with(lax, "id", 7)), 1, 7);
+        registry.delete("/mode");
+        assertVersion(registry.register("a", lax), 1, 7);
+    }
+
+    @Test
     void aVersionThatWouldOverfillABundleIsRefused() {
         boundStream();
         registry.put("/config", "compatibility", "NONE");

@@ -185,6 +185,20 @@ class SchemaGateTest {
     }
 
     @Test
+    void confluentFramingTakesKafkasTombstones() {
+        bound("");
+        assertThat(error(node.publish("s.a", "", Binding.TOMBSTONE_HEADER, "true")))
+                .isEqualTo(19001);
+        set(integers(2).replace("plain", "confluent"));
+
+        assertThat(error(node.publish("s.a", "", Binding.TOMBSTONE_HEADER, "true")))
+                .isZero();
+        assertThat(error(node.publish("s.a", "x", Binding.TOMBSTONE_HEADER, "true")))
+                .isEqualTo(19001);
+        assertThat(error(node.publish("s.a", ""))).isEqualTo(19001);
+    }
+
+    @Test
     void exemptsOnlyEmptyDeleteMarkersOfABucketAndRepeatsOfAProducer() {
         create("");
         node.publish("s.a", "x", ProducerTest.headers("p", 1, 0));

@@ -20,6 +20,9 @@ public record Binding(
     /** The header that chooses a schema under plain framing. */
     public static final String ID_HEADER = "Penstock-Schema-Id";
 
+    /** The header with which a Kafka connector marks a record that has no value. */
+    public static final String TOMBSTONE_HEADER = "Penstock-Kafka-Tombstone";
+
     public enum Framing {
         @JsonProperty("plain")
         PLAIN,
@@ -41,5 +44,13 @@ public record Binding(
             throw SchemaException.invalid("a binding needs filter, schema, framing and mode");
         }
         messageType = messageType == null || messageType.isBlank() ? null : messageType.strip();
+        if (messageType != null && messageType.length() > Bundle.MAX_NAME_CHARS) {
+            throw SchemaException.invalid("a message type may have " + Bundle.MAX_NAME_CHARS + " characters");
+        }
+    }
+
+    /** Whether an empty message with this value of {@link #TOMBSTONE_HEADER} passes unchecked. */
+    public boolean takesTombstone(String header) {
+        return framing == Framing.CONFLUENT && "true".equals(header);
     }
 }

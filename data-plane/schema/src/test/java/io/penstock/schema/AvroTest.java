@@ -100,6 +100,24 @@ class AvroTest {
     }
 
     @Test
+    void aDecimalKeepsItsScale() {
+        Definition cents = avro("{'type':'bytes','logicalType':'decimal','precision':9,'scale':2}");
+        assertThat(problems(avro("{'type':'bytes','logicalType':'decimal','precision':12,'scale':2}"), cents))
+                .isEqualTo("none");
+        assertThat(problems(avro("{'type':'bytes','logicalType':'decimal','precision':9,'scale':4}"), cents))
+                .contains("scale 2, the reader's 4");
+    }
+
+    @Test
+    void anImportedDefaultThatDoesNotFitCountsAsNone() {
+        String text = quoted(record("R", "{'name':'a','type':'string','default':null}"));
+        Definition imported = SchemaParser.parseImported(SchemaType.AVRO, text, List.of(), Map.of())
+                .definition();
+        assertThat(check(bound(imported), new byte[1])).isEqualTo("valid");
+        assertThat(problems(imported, avro(record("R", "")))).contains("has no default");
+    }
+
+    @Test
     void comparesASharedRecordOnce() {
         String text = record("R0", "{'name':'v','type':'long'}");
         for (int i = 1; i < 18; i++) {

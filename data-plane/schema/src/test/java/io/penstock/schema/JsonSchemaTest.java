@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.penstock.schema.check.CompiledBundle;
 import io.penstock.schema.format.Budget;
 import io.penstock.schema.format.JsonTrees;
+import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -57,6 +58,7 @@ class JsonSchemaTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {'format':'email','contentEncoding':'base64','x-own':1} | '?'
             {'multipleOf':0.01} | 19.99
+            {'id':'order','type':'integer'} | 1
             {'enum':[{'a':1}]} | {'a':1.0}
             {'maxLength':9007199254740991} | 'a'
             {'type':'integer','minimum':5} | 1e64
@@ -71,6 +73,7 @@ class JsonSchemaTest {
             'type':'strng' | $.type
             'type' 'string' | not JSON
             'title':'again' | appears twice
+            'required':['a','a'] | the items must be unique
             'pattern':'(?=a)' | lookahead
             'pattern':'(a' | missing closing )
             'pattern':'((a{999}){999}){999}' | repeats expanded
@@ -122,6 +125,32 @@ class JsonSchemaTest {
         assertThat(check(bound(json("{'pattern':'^b|a{900}b'}")), text)).startsWith(COSTLY);
         assertThat(check(bound(json("{'patternProperties':{'a{900}b':{}}}")), "{" + text + ":1}"))
                 .startsWith(COSTLY);
+    }
+
+    @Test
+    void chargesLongNamesForEachPlaceBelowThem() {
+        String name = "'" + "x".repeat(40_000) + "'";
+        String members =
+                IntStream.range(0, 500).mapToObj(i -> "'m" + i + "':{}").collect(Collectors.joining(",", "{", "}"));
+        for (String schema :
+                List.of("{'properties':{%s:{'definitions':%s}}}", "{" + DRAFT_2020 + ",'$id':%s,'$defs':%s}")) {
+            assertThatThrownBy(() -> json(schema.formatted(name, members)))
+                    .hasMessageContaining("too complex to compile");
+        }
+        CompiledBundle annotated = bound(json("{" + DRAFT_2020 + ",'unevaluatedProperties':{'$ref':'#'}}"));
+        assertThat(check(annotated, "{'short':" + members + "}")).isEqualTo("valid");
+        assertThat(check(annotated, "{" + name + ":" + members + "}")).startsWith(COSTLY);
+    }
+
+    @Test
+    void everyDraftChecksNestedSchemas() {
+        for (String draft : List.of("draft-04", "draft-06", "draft-07", "draft/2019-09", "draft/2020-12")) {
+            String schema =
+                    "{'$schema':'https://json-schema.org/" + draft + "/schema','properties':{'a':{'required':[%s]}}}";
+            assertThat(check(bound(json(schema.formatted("'b'"))), "{'a':{}}")).contains("at $.a");
+            assertThatThrownBy(() -> json(schema.formatted("'b','b'")))
+                    .hasMessageContaining("the items must be unique");
+        }
     }
 
     @Test

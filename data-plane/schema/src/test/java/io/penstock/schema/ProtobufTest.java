@@ -27,6 +27,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -68,6 +70,18 @@ class ProtobufTest {
     void findsABreakingChangeInsideAnImport() {
         assertThat(problems(order(resource("order.b64"), 2).definition(), ORDER, KNOWN))
                 .startsWith("shop.Money.cents");
+    }
+
+    @Test
+    void chargesRelativeNamesForTheScopesThatTheLinkerSearches() {
+        String fields = IntStream.rangeClosed(1, 1_000)
+                .mapToObj(i -> "google.protobuf.Any f" + i + " = " + i + ";")
+                .collect(Collectors.joining());
+        String file = "syntax = 'proto3'; import 'google/protobuf/any.proto'; package %s; message A {" + fields + "}";
+        assertThat(check(bound(parse(SchemaType.PROTOBUF, file.formatted("com.example.shop.orders.v1"))), ""))
+                .isEqualTo("valid");
+        assertThatThrownBy(() -> parse(SchemaType.PROTOBUF, file.formatted("a.".repeat(240) + "a")))
+                .hasMessageContaining("too complex to compile");
     }
 
     @Test

@@ -62,6 +62,8 @@ public class BindingQueue implements DueHandler {
     void requireDelivered(String orgId, String account, SchemaVersions.Row version) {
         Supplier<List<Progress>> behind = () -> unsent(orgId, account, version.name()).stream()
                 .filter(row -> !version.deleted() && row.appliedRevision() < version.revision())
+                // A stream that failed to take its first bundle must not stop every serializer of the name.
+                .filter(row -> row.appliedRevision() > 0 || row.reason() == null)
                 .toList();
         List<Progress> before = behind.get();
         if (before.isEmpty()) {

@@ -84,6 +84,11 @@ public class BindingRows extends TenantRepository<BindingEntity> {
                 name);
     }
 
+    long withoutStream(String account) {
+        return sql.one(
+                "select count(*) from schema_binding where account_id = ?1 and state = 'NO_STREAM'", Sql.LONG, account);
+    }
+
     boolean any(String account) {
         return sql.exists("select from schema_binding where account_id = ?1 limit 1", account);
     }

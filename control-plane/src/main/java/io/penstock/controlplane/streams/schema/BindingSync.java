@@ -28,6 +28,7 @@ import org.jboss.logging.Logger;
 class BindingSync {
     private static final Logger LOG = Logger.getLogger(BindingSync.class);
     private static final int MAX_ATTEMPTS = 4;
+    private static final int MAX_WITHOUT_STREAM = 500;
     private static final Integer WRONG_GENERATION = OwnError.SCHEMAS_WRONG_GENERATION.code();
 
     private final Tenancy tenancy;
@@ -118,11 +119,16 @@ class BindingSync {
         if (row.generation != generation) {
             return;
         }
-        if (row.names.isEmpty() || row.origin != null) {
+        if (row.names.isEmpty() || row.origin != null || !hasRoomToWait(row)) {
             rows.delete(row);
         } else {
             row.enter(BindingState.NO_STREAM, "There is no such stream. A new one of this name gets these bindings.");
         }
+    }
+
+    /** Restored streams bring their bindings past the account's limit, so deleting them could leave any number of rows. */
+    private boolean hasRoomToWait(BindingEntity row) {
+        return row.state == BindingState.NO_STREAM || rows.withoutStream(row.accountId) < MAX_WITHOUT_STREAM;
     }
 
     private Optional<Send> plan(Scope scope, String account, Held held) {

@@ -81,6 +81,10 @@ class BindingTrials {
         return new Browser.Range(from, last, MAX_MESSAGES, Integer.MAX_VALUE);
     }
 
+    private static String first(Map<String, List<String>> headers, String name) {
+        return headers.containsKey(name) ? headers.get(name).getFirst() : null;
+    }
+
     private final class Tally {
         private final Scope caller;
         private final CompiledBundle bundle;
@@ -100,11 +104,10 @@ class BindingTrials {
             boolean marker = payload.length == 0
                     && (headers.containsKey("KV-Operation") || headers.containsKey("Nats-Marker-Reason"));
             Binding binding = bundle.bundle().bindingFor(message.subject());
-            if (binding != null && !marker) {
+            String tombstone = payload.length == 0 ? first(headers, Binding.TOMBSTONE_HEADER) : null;
+            if (binding != null && !marker && !binding.takesTombstone(tombstone)) {
                 checked++;
-                String id = headers.containsKey(Binding.ID_HEADER)
-                        ? headers.get(Binding.ID_HEADER).getFirst()
-                        : null;
+                String id = first(headers, Binding.ID_HEADER);
                 Verdict verdict = work.inTurn(
                         caller,
                         () -> work.compute(

@@ -97,9 +97,11 @@ class Bundles {
                 return;
             }
             Parts parts = tenancy.runAs(caller.orgId(), _ -> load(account, bindings, change));
-            bytes += work.compute(
-                            "Stream " + row.stream + " is bound to this name and cannot take the change",
-                            parts::compile)
+            bytes += work.compute("Stream " + row.stream + " is bound to this name and cannot take the change", () -> {
+                        CompiledBundle compiled = parts.compile();
+                        change.added().forEach(compiled::requireSameFirstMessage);
+                        return compiled;
+                    })
                     .memoryBytes();
         }
     }

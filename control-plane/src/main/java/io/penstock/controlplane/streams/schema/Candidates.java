@@ -81,10 +81,15 @@ class Candidates {
         }
         String context =
                 "Invalid " + type + " schema" + (input.schemaType() == null ? " (no schemaType was given)" : "");
-        ParsedSchema parsed = work.compute(context, () -> SchemaParser.parse(type, source, byId, basis.imports()));
+        ParsedSchema parsed =
+                work.compute(context, () -> SchemaParser.parseImported(type, source, byId, basis.imports()));
         SchemaTexts.Text text = new SchemaTexts.Text(parsed.definition(), parsed.text(), byVersion);
-        return new Candidate(
-                account, name, basis, text, tenancy.runAs(caller.orgId(), _ -> texts.idsOf(account, text)));
+        List<Integer> equalIds = tenancy.runAs(caller.orgId(), _ -> texts.idsOf(account, text));
+        if (type == SchemaType.AVRO && equalIds.isEmpty() && basis.settings().mode() != Settings.Mode.IMPORT) {
+            // Only a new schema needs valid defaults. Serializers must still find an imported one.
+            work.compute(context, () -> SchemaParser.parse(type, source, byId, basis.imports()));
+        }
+        return new Candidate(account, name, basis, text, equalIds);
     }
 
     private Basis basis(String account, String name, List<RegistryReference> references, boolean withDeleted) {

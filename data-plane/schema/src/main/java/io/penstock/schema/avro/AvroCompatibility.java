@@ -51,6 +51,11 @@ public final class AvroCompatibility {
                             + (expected.isUnion() ? "any branch of the reader's union" : expected.getFullName()));
             return;
         }
+        if (reader.getObjectProp(AvroType.DECIMAL_SCALE) instanceof Integer read
+                && writer.getObjectProp(AvroType.DECIMAL_SCALE) instanceof Integer written
+                && !read.equals(written)) {
+            findings.add(path, "the writer's decimal has scale " + written + ", the reader's " + read);
+        }
         switch (reader.getType()) {
             case ARRAY -> compare(reader.getElementType(), writer.getElementType(), path + "[*]");
             case MAP -> compare(reader.getValueType(), writer.getValueType(), path + ".*");

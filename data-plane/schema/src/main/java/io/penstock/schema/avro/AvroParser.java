@@ -29,11 +29,18 @@ public final class AvroParser {
     private static final int MAX_NAME_CHARS = 512;
     private static final int OBJECT_STEPS = 16;
     private static final String HAS_DEFAULT = "hasDefault";
+    private static final String UNFIT_DEFAULT = "unfitDefault";
     private static final Set<String> PRIMITIVES =
             Set.of("null", "boolean", "int", "long", "float", "double", "bytes", "string");
 
     /** A schema, and its JSON with full names and primitives in their short form. */
     public record Parsed(Schema schema, JsonNode normalised) {}
+
+    /** What becomes of a default that does not fit its field's type. Other registries hold such schemas. */
+    public enum UnfitDefaults {
+        REFUSE,
+        IGNORE
+    }
 
     private record Default(Schema.Field field, JsonNode declaration) {}
 
@@ -48,24 +55,33 @@ public final class AvroParser {
         this.budget = budget;
     }
 
+    /** Reads a schema that is registered already. */
     public static Parsed parse(JsonSource source, Map<String, Definition> imports, Budget budget) {
+        return parse(source, imports, budget, UnfitDefaults.IGNORE);
+    }
+
+    public static Parsed parse(JsonSource source, Map<String, Definition> imports, Budget budget, UnfitDefaults unfit) {
         Map<String, Schema> named = new HashMap<>();
         for (Definition imported : new LinkedHashSet<>(imports.values())) {
-            new AvroParser(JsonSource.read(imported.content(), budget), named, budget).file();
+            new AvroParser(JsonSource.read(imported.content(), budget), named, budget).file(UnfitDefaults.IGNORE);
         }
-        return new AvroParser(source, named, budget).file();
+        return new AvroParser(source, named, budget).file(unfit);
     }
 
     static boolean hasDefault(Schema.Field field) {
-        return field.getProp(HAS_DEFAULT) != null;
+        return field.getProp(HAS_DEFAULT) != null && field.getProp(UNFIT_DEFAULT) == null;
     }
 
-    private Parsed file() {
+    private Parsed file(UnfitDefaults unfit) {
         Parsed parsed = type(source.root(), source.root(), "");
         for (Default given : defaults) {
             if (!fits(given.field.schema(), given.declaration.get("default"), 0)) {
-                throw source.mistake(
-                        given.declaration, "the default of field '" + given.field.name() + "' does not fit its type");
+                if (unfit == UnfitDefaults.REFUSE) {
+                    throw source.mistake(
+                            given.declaration,
+                            "the default of field '" + given.field.name() + "' does not fit its type");
+                }
+                given.field.addProp(UNFIT_DEFAULT, "true");
             }
         }
         return parsed;

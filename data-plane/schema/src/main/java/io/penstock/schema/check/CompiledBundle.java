@@ -114,6 +114,40 @@ public final class CompiledBundle {
         }
     }
 
+    /** Refuses a new version that would turn a binding to another Protobuf message, only because that now comes first. */
+    public void requireSameFirstMessage(Version added) {
+        int at = bundle.versions().indexOf(added);
+        if (at < 1 || !bundle.versions().get(at - 1).name().equals(added.name())) {
+            return;
+        }
+        for (Binding binding : bundle.bindings()) {
+            if (binding.framing() == Framing.PLAIN
+                    && binding.messageType() == null
+                    && bundle.defaultVersion(binding).equals(added)) {
+                Choices choices = byFilter.get(binding.filter());
+                String before = messageName(
+                        choices.byId.get(bundle.versions().get(at - 1).id()), null);
+                String first = messageName(choices.byDefault, null);
+                if (before != null && !before.equals(first) && messageName(choices.byDefault, before) != null) {
+                    throw SchemaException.invalid(
+                            "the binding of %s checks the first message, which would change from %s to %s; keep the order or set its message_type"
+                                    .formatted(binding.filter(), before, first));
+                }
+            }
+        }
+    }
+
+    /** Returns the full name of the named or the first Protobuf message, or null if there is none. */
+    private static String messageName(Entry entry, String messageType) {
+        try {
+            return entry.schema
+                    .open(Framing.PLAIN, messageType, new Input(new byte[0], 0, 0))
+                    .messageType();
+        } catch (Mismatch e) {
+            return null;
+        }
+    }
+
     public Bundle bundle() {
         return bundle;
     }

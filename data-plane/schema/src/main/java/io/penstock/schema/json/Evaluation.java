@@ -84,6 +84,10 @@ final class Evaluation extends ExecutionContext {
 
     /** The library searches a location's annotations by path for {@code unevaluatedProperties} and its like. */
     void chargeAnnotations(NodePath location, long stepsEach) {
+        // Locations with equal hashes are compared key by key.
+        for (NodePath at = location; at.getParent() != null; at = at.getParent()) {
+            budget.spend(at.getElement(-1) instanceof String key ? key.length() / 8 : 0);
+        }
         int count = getAnnotations().asMap().getOrDefault(location, List.of()).size();
         budget.spend(16 + depth + count * (depth + stepsEach));
     }

@@ -140,7 +140,9 @@ public final class JsonCompiler {
                 .idKeyword(standard.getIdKeyword())
                 .unknownKeywordFactory((name, _) -> new Counting(new AnnotationKeyword(name)));
         standard.getKeywords().forEach((name, keyword) -> {
-            if (!UNCHECKED.contains(name)) {
+            // After draft 4, "id" is an unknown keyword like any other, but the library refuses it.
+            boolean formerId = name.equals("id") && !name.equals(standard.getIdKeyword());
+            if (!UNCHECKED.contains(name) && !formerId) {
                 dialect.keyword(new Counting(keyword));
             }
         });
@@ -203,6 +205,10 @@ public final class JsonCompiler {
                             + argument.asText().length()));
             if (name.equals("$dynamicRef") || name.equals("$recursiveRef")) {
                 throw new IllegalArgumentException("not supported; use $ref");
+            }
+            if (name.equals("definitions") || name.equals("$defs")) {
+                // The library keeps the full address of each definition as text.
+                budget.spendBytes(4L * (1 + argument.size()) * at.toString().length());
             }
             collectsAnnotations |= name.startsWith("unevaluated");
             var cost = CountedKeyword.cost(name, argument, patternsOf(name, parent.getSchemaNode()));

@@ -3,10 +3,14 @@ package io.penstock.schema.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.Error;
 import com.networknt.schema.Schema;
+import com.networknt.schema.SchemaContext;
 import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.dialect.Dialects;
+import com.networknt.schema.keyword.AnnotationKeyword;
+import com.networknt.schema.keyword.Keyword;
+import com.networknt.schema.keyword.KeywordValidator;
 import com.networknt.schema.path.NodePath;
 import io.penstock.schema.format.Budget;
 import io.penstock.schema.format.JsonSource;
@@ -35,12 +39,38 @@ public final class MetaSchemas {
         };
     }
 
+    private static Schema load(Dialect standard) {
+        Dialect.Builder builder = Dialect.builder(standard.getId())
+                .specificationVersion(standard.getSpecificationVersion())
+                .idKeyword(standard.getIdKeyword())
+                .unknownKeywordFactory((name, _) -> new AnnotationKeyword(name));
+        standard.getKeywords().values().forEach(builder::keyword);
+        Dialect dialect = builder.keyword(new UniqueItems()).build();
+        return SchemaRegistry.builder()
+                .defaultDialectId(dialect.getId())
+                .dialectRegistry((_, _) -> dialect)
+                .build()
+                .getSchema(SchemaLocation.of(dialect.getId()));
+    }
+
+    /** Replaces the library's keyword, which takes seconds for a long {@code enum} whose hashes collide. */
+    private static final class UniqueItems implements Keyword {
+        @Override
+        public String getValue() {
+            return "uniqueItems";
+        }
+
+        @Override
+        public KeywordValidator newValidator(
+                SchemaLocation at, JsonNode argument, Schema parent, SchemaContext context) {
+            return new ValueKeywords(getValue(), parent.getSchemaNode(), at, new Budget(Budget.MAX_COMPILE_STEPS));
+        }
+    }
+
     public static void check(JsonSource source, Budget budget) {
         Dialect dialect = dialect(
                 source.root().path("$schema").asText(Dialects.getDraft7().getId()), source);
-        Schema meta = LOADED.computeIfAbsent(
-                dialect.getId(),
-                id -> SchemaRegistry.withDefaultDialect(dialect).getSchema(SchemaLocation.of(id)));
+        Schema meta = LOADED.computeIfAbsent(dialect.getId(), _ -> load(dialect));
         List<Error> errors = Evaluation.errors(meta, source.root(), budget);
         if (errors.isEmpty()) {
             return;

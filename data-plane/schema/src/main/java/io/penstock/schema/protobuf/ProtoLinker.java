@@ -83,7 +83,11 @@ public final class ProtoLinker {
         chargeMembers(file.getEnumTypeList(), file.getExtensionList(), scope);
         for (var service : file.getServiceList()) {
             int inner = symbol(scope, service.getName());
-            service.getMethodList().forEach(method -> symbol(inner, method.getName()));
+            for (var method : service.getMethodList()) {
+                symbol(inner, method.getName());
+                chargeLookup(inner, method.getInputType());
+                chargeLookup(inner, method.getOutputType());
+            }
         }
     }
 
@@ -103,6 +107,8 @@ public final class ProtoLinker {
         }
         for (FieldDescriptorProto field : fields) {
             symbol(scope, field.getName());
+            chargeLookup(scope, field.getTypeName());
+            chargeLookup(scope, field.getExtendee());
             if (!field.hasType() && !field.hasTypeName()) {
                 throw SchemaException.invalid("field '" + field.getName() + "' has no type");
             }
@@ -112,6 +118,13 @@ public final class ProtoLinker {
             if (field.getType() == FieldDescriptorProto.Type.TYPE_GROUP) {
                 throw SchemaException.invalid(field.getName() + ": " + NO_GROUPS);
             }
+        }
+    }
+
+    /** The linker builds a candidate for a relative name in each enclosing scope, and tries it in each import. */
+    private void chargeLookup(int scopeLength, String typeName) {
+        if (!typeName.isEmpty() && !typeName.startsWith(".")) {
+            budget.spend(scopeLength * (scopeLength + typeName.length() + 8L * linked.size()) / 256);
         }
     }
 

@@ -8,6 +8,7 @@ import io.penstock.schema.Reference;
 import io.penstock.schema.SchemaException;
 import io.penstock.schema.SchemaType;
 import io.penstock.schema.avro.AvroParser;
+import io.penstock.schema.avro.AvroParser.UnfitDefaults;
 import io.penstock.schema.check.CompiledSchema;
 import io.penstock.schema.format.Budget;
 import io.penstock.schema.format.JsonSource;
@@ -37,6 +38,21 @@ public final class SchemaParser {
     /** {@code known} holds the direct and indirect references by id. Throws {@link SchemaException}. */
     public static ParsedSchema parse(
             SchemaType type, String text, List<Reference> references, Map<Integer, Definition> known) {
+        return read(type, text, references, known, UnfitDefaults.REFUSE);
+    }
+
+    /** As {@link #parse}, but accepts Avro defaults that do not fit their types, as other registries do. */
+    public static ParsedSchema parseImported(
+            SchemaType type, String text, List<Reference> references, Map<Integer, Definition> known) {
+        return read(type, text, references, known, UnfitDefaults.IGNORE);
+    }
+
+    private static ParsedSchema read(
+            SchemaType type,
+            String text,
+            List<Reference> references,
+            Map<Integer, Definition> known,
+            UnfitDefaults unfit) {
         String clean = clean(text);
         List<Reference> sorted = references.stream()
                 .distinct()
@@ -45,7 +61,7 @@ public final class SchemaParser {
         Map<String, Definition> imports = new Definition(type, clean, sorted).imports(known);
         Budget budget = new Budget(Budget.MAX_COMPILE_STEPS);
         Forms forms = Budget.bounded("compile", () -> switch (type) {
-            case AVRO -> avro(JsonSource.read(clean, budget), imports, budget);
+            case AVRO -> avro(JsonSource.read(clean, budget), imports, budget, unfit);
             case JSON -> json(JsonSource.read(clean, budget), imports, budget);
             case PROTOBUF -> protobuf(clean, imports, budget);
         });
@@ -71,8 +87,8 @@ public final class SchemaParser {
         return clean;
     }
 
-    private static Forms avro(JsonSource source, Map<String, Definition> imports, Budget budget) {
-        JsonNode normalised = AvroParser.parse(source, imports, budget).normalised();
+    private static Forms avro(JsonSource source, Map<String, Definition> imports, Budget budget, UnfitDefaults unfit) {
+        JsonNode normalised = AvroParser.parse(source, imports, budget, unfit).normalised();
         return new Forms(
                 JsonTrees.sorted(normalised).toString(),
                 (normalised.isTextual() ? normalised : source.root()).toString());

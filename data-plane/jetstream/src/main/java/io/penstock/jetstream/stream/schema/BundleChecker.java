@@ -145,6 +145,11 @@ public final class BundleChecker {
         }
         byte[] record = message.record();
         int payload = message.payloadOffset();
+        if (payload == record.length
+                && binding.takesTombstone(
+                        Headers.value(record, message.headersOffset(), payload, Binding.TOMBSTONE_HEADER))) {
+            return Outcome.Passed.UNCHECKED;
+        }
         String id = Headers.value(record, message.headersOffset(), payload, Binding.ID_HEADER);
         try {
             return compiled.check(binding, id, record, payload, record.length - payload)
