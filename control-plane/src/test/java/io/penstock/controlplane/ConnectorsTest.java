@@ -193,6 +193,34 @@ class ConnectorsTest extends PlanTest {
     }
 
     @Test
+    void freeRoomGoesToTheOrganisationWithTheFewestConnectors() {
+        allow(tenant, "connectors", 9);
+        for (int i = 0; i < 9; i++) {
+            succeeded(tenant.api().post(connectors(), kafkaIn("in-" + i)));
+        }
+        assertThat(first.beat()).hasSize(8);
+        tenant = Tenant.signedUp(base, "latecomer");
+        succeeded(
+                tenant.api().post(tenant.accountPath() + "/streams", Map.of("name", "S", "subjects", List.of("s.>"))));
+        create();
+        assertThat(second.beat()).extracting(Assignment::account).containsExactly(tenant.account());
+    }
+
+    @Test
+    void anOrganisationRunsOneTestAtATime() throws SQLException {
+        allow(tenant, "connectors", 2);
+        create();
+        succeeded(tenant.api().post(connectors(), kafkaIn("other")));
+        PostgresResource.force(
+                "insert into connector_test (connector_id, number, org_id, account_id) select id, 1, org_id, account_id from connector");
+        List<TestRequest> taken = first.tests();
+        assertThat(taken).hasSize(1);
+        assertThat(second.tests()).isEmpty();
+        assertThat(first.tests(new TestResult(taken.getFirst().connector(), 1, null, "Connected.")))
+                .hasSize(1);
+    }
+
+    @Test
     void pausingKeepsThePositionAndAResetForgetsIt() {
         String path = create();
         Assignment started = first.beat().getFirst();

@@ -30,6 +30,7 @@ import java.net.URI;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -186,6 +187,36 @@ class RealConnectorsTest extends ApiTest {
         assertThat(tenant.api().get(consumer).status()).isEqualTo(404);
         PostgresResource.force("update due_task set due_at = now() where kind = 'connector.cleanup'");
         await(() -> restarted.getStatus() == Connection.Status.CLOSED);
+    }
+
+    @Test
+    void renewalsDoNotFillTheAuditChain() throws Exception {
+        Assignment held = create(ConnectorsTest.webhook());
+        for (int i = 0; i < 4; i++) {
+            grant(held);
+        }
+        // Midnight may have added a second entry.
+        assertThat(RealBrokerResource.auditEntries("connector.granted", held.id()))
+                .isBetween(1L, 2L);
+    }
+
+    @Test
+    void aResetKeepsTheUnsentMessagesOfAnInterestStream() throws Exception {
+        String streams = tenant.accountPath() + "/streams";
+        succeeded(tenant.api().post(streams, Map.of("name", "I", "subjects", List.of("i"), "retention", "interest")));
+        Map<String, Object> body = new HashMap<>(ConnectorsTest.webhook());
+        body.put("stream", "I");
+        Assignment held = create(body);
+        try (RealClient client = RealClient.of(tenant)) {
+            client.ask("i", "unsent");
+        }
+        succeeded(tenant.api().post(path + "/actions/reset", Map.of()));
+        assertThat(tenant.api().get(streams + "/I/consumers").body().path("data"))
+                .singleElement()
+                .satisfies(consumer -> {
+                    assertThat(consumer.findPath("name").asText()).isEqualTo(ConnectorNames.consumer(held.id()));
+                    assertThat(consumer.findPath("num_pending").asInt()).isOne();
+                });
     }
 
     private static Message pull(Connection connection, Assignment held) throws InterruptedException {

@@ -9,6 +9,10 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -27,7 +31,7 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
     private static volatile Path resolverFolder;
     private static volatile TestingNatsServer broker;
 
-    private EmbeddedPostgres database;
+    private static EmbeddedPostgres database;
     private Process accountService;
 
     public static String nodeUrl() {
@@ -37,6 +41,20 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
     /** The claims that the node has stored for an account. */
     public static String accountJwt(String publicKey) throws IOException {
         return Files.readString(resolverFolder.resolve(publicKey + ".jwt")).strip();
+    }
+
+    /** The number of entries in account-service's audit chain that contain both texts. */
+    public static long auditEntries(String action, String subject) throws SQLException {
+        try (Connection connection = database.getPostgresDatabase().getConnection();
+                PreparedStatement query = connection.prepareStatement(
+                        "select count(*) from account_service.audit_event e where strpos(e::text, ?) > 0 and strpos(e::text, ?) > 0")) {
+            query.setString(1, action);
+            query.setString(2, subject);
+            try (ResultSet count = query.executeQuery()) {
+                count.next();
+                return count.getLong(1);
+            }
+        }
     }
 
     public static Path node() {

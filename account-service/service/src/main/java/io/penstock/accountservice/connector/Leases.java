@@ -23,6 +23,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 
 /** Keeps the leases that the control plane registers, and serves their holders. */
 @ApplicationScoped
@@ -129,12 +130,17 @@ class Leases {
             Lease lease = row.lease();
             Grant grant =
                     new Grant(secrets.open(accountId, connector, request.destination(), lease.secrets()), null, null);
+            // The audit chain is never pruned, so a worker's renewals get one entry a day.
+            if (row.issuedAt == null
+                    || TimeUnit.SECONDS.toDays(row.issuedAt) < TimeUnit.MILLISECONDS.toDays(clock.millis())) {
+                audit.append(statement, "connector.granted", accountId, details(row));
+            }
             if (!request.test()) {
                 row.usedAt = clock.instant();
                 grant = new Grant(
                         grant.secrets(), users.issue(account, row, lease.definition()), ConnectorUsers.expiry(row));
             }
-            audit.append(statement, "connector.granted", accountId, details(row));
+
             return grant;
         });
     }

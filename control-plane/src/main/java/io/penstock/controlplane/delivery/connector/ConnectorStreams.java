@@ -20,6 +20,8 @@ import java.util.List;
 /** Checks a connector against its stream, and manages the consumer of an outbound one. Call it outside any transaction. */
 @ApplicationScoped
 class ConnectorStreams {
+    private static final String TEMPORARY = "-reset";
+
     private final StreamAccess streams;
     private final JetStream jetStream;
     private final Regions regions;
@@ -80,6 +82,26 @@ class ConnectorStreams {
     }
 
     /**
+     * Replaces the consumer for a reset. An interest stream removes what no consumer waits for, so a temporary consumer
+     * keeps the unsent messages meanwhile. After a failure it stays for the next reset.
+     */
+    void replaceConsumer(String account, String id, Definition definition) {
+        if (definition.type().inbound()) {
+            return;
+        }
+        String stream = definition.stream();
+        JsonNode info =
+                streams.find(account, stream, Permission.CONNECTORS_WRITE).info();
+        if (definition.start() == Definition.Start.ALL
+                && info.at("/config/retention").asText().equals("interest")) {
+            put(account, stream, ConnectorConsumer.config(id + TEMPORARY, definition), "", /* dryRun= */ false);
+        }
+        delete(account, id, stream);
+        createConsumer(account, id, definition, /* dryRun= */ false);
+        delete(account, id + TEMPORARY, stream);
+    }
+
+    /**
      * Brings the consumer's filters and dead-letter subject up to date. A missing consumer stays missing, because only
      * a reset may choose a new position. A dead-letter subject is never removed, because the previous runner may still
      * terminate messages.
@@ -102,6 +124,11 @@ class ConnectorStreams {
     }
 
     void deleteConsumer(String account, String id, String stream) {
+        delete(account, id, stream);
+        delete(account, id + TEMPORARY, stream);
+    }
+
+    private void delete(String account, String id, String stream) {
         var _ = JetStream.ifThere(
                 () -> jetStream.delete(account, "CONSUMER.DELETE." + stream + "." + ConnectorNames.consumer(id)));
     }

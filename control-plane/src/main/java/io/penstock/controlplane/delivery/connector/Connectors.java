@@ -143,8 +143,7 @@ class Connectors {
         ConnectorRow held = write(account, scope -> rows.beginReset(scope, row));
         try {
             cleanup.release(account, row.id(), held.epoch());
-            streams.deleteConsumer(account, row.id(), row.definition().stream());
-            streams.createConsumer(account, row.id(), held.definition(), /* dryRun= */ false);
+            streams.replaceConsumer(account, row.id(), held.definition());
         } catch (RuntimeException failed) {
             write(account, _ -> rows.abandonReset(row));
             throw failed;

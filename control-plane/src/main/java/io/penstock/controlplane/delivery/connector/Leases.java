@@ -76,9 +76,10 @@ class Leases {
     void assign(String worker, String region) {
         String waits = "worker is null and not paused and not account_stopped and start_after <= now()";
         List<Map.Entry<String, String>> waiting = sql.list(
-                // Organisations take turns, so that one with many connectors does not get all of a scarce room.
+                // The organisation with the fewest assigned connectors goes first.
                 "select id, account_id from connector c where " + waits + " and " + IN_REGION
-                        + " order by row_number() over (partition by org_id order by id), id limit "
+                        + " order by row_number() over (partition by org_id order by id)"
+                        + " + (select count(worker) from connector held where held.org_id = c.org_id), id limit "
                         + MAX_WAITING_CONSIDERED,
                 row -> Map.entry(row.getString(1), row.getString(2)),
                 inRegion(region));
@@ -111,15 +112,15 @@ class Leases {
                 """, row -> lease(row, worker, /* test= */ false), worker);
     }
 
-    /** Takes the region's waiting tests. A connector has one test lease, so its tests run one after the other. */
+    /** Takes the region's waiting tests. An organisation runs one at a time, so it cannot occupy all spare runners. */
     List<Unregistered> takeTests(String worker, String region) {
         sql.update("delete from connector_test where created_at < now() - interval '1 minute'");
         return sql.list(
                 """
                 with oldest as (
-                  select distinct on (c.id) c.id, t.number, t.worker, c.secrets, c.definition
+                  select distinct on (c.org_id) c.id, t.number, t.worker, c.secrets, c.definition
                   from connector_test t join connector c on c.id = t.connector_id
-                  where t.message is null and t.created_at > %s and %s order by c.id, t.number)
+                  where t.message is null and t.created_at > %s and %s order by c.org_id, t.worker nulls last, t.number)
                 update connector_test t set worker = ?4 from (select * from oldest where worker is null order by number limit %d) due
                 where t.connector_id = due.id and t.number = due.number
                 returning t.account_id, due.id, t.number, due.secrets, due.definition
