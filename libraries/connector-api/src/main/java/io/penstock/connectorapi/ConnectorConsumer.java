@@ -19,6 +19,7 @@ public final class ConnectorConsumer {
                 .put("description", "Managed by a connector")
                 .put("deliver_policy", definition.start().wire())
                 .put("ack_policy", "explicit")
+                .put("replay_policy", "instant")
                 .put("ack_wait", ACK_WAIT.toNanos())
                 .put("max_deliver", -1);
         if (!definition.filterSubjects().isEmpty()) {
