@@ -89,7 +89,7 @@ final class Evaluation extends ExecutionContext {
             budget.spend(at.getElement(-1) instanceof String key ? key.length() / 8 : 0);
         }
         int count = getAnnotations().asMap().getOrDefault(location, List.of()).size();
-        budget.spend(16 + depth + count * (depth + stepsEach));
+        budget.spend(24 + depth + count * (depth + stepsEach));
     }
 
     /** Keeps the first error of each alternative. Some keywords print their whole schema into an error. */
