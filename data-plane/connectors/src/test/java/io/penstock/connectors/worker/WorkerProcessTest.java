@@ -11,7 +11,6 @@ import io.nats.client.Options;
 import io.penstock.connectorapi.ConnectorConsumer;
 import io.penstock.connectorapi.ConnectorSecrets;
 import io.penstock.connectorapi.Definition;
-import io.penstock.connectorapi.TestResult;
 import io.penstock.egress.WebhookSignature;
 import io.penstock.testkit.Programs;
 import io.penstock.testkit.ServerProcess;
@@ -25,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionFactory;
@@ -93,10 +91,9 @@ class WorkerProcessTest {
 
     @Test
     void keepsCopyingThroughARunnersCrashAndAHandoverAndLeavesNoRunnerBehind() throws Exception {
-        CompletableFuture<TestResult> test = services.test("c");
         TestingWorker first = open(TestingWorker.start(services, broker.url(), folder.resolve("first.log")));
         copies("one");
-        assertThat(test.get(2, TimeUnit.MINUTES).cause()).isNull();
+        assertThat(services.test("c").get(2, TimeUnit.MINUTES).cause()).isNull();
 
         ProcessHandle runner = first.process().children().findAny().orElseThrow();
         assertThat(Files.readString(Path.of("/proc", Long.toString(runner.pid()), "environ")))
