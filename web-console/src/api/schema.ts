@@ -7968,6 +7968,7 @@ export interface components {
              */
             size: number;
             payload: components["schemas"]["Payload"];
+            decoded?: components["schemas"]["DecodedPayload"];
         };
         LogoutResult: {
             /**

@@ -6,7 +6,7 @@ import { useScan } from '../api/use-scan';
 import type { OpenTail } from '../api/use-tail';
 
 /** A message of a subject or a stream. Only a stream's can be decoded. */
-export type LiveMessage = components['schemas']['LiveMessage'] & { decoded?: components['schemas']['DecodedPayload'] };
+export type LiveMessage = components['schemas']['LiveMessage'];
 export type MessagePage = components['schemas']['MessagePage'];
 export type MessageSend = components['schemas']['MessageSend'];
 export type PublishResult = components['schemas']['PublishResult'];

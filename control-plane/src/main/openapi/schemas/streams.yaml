@@ -10,6 +10,7 @@ LiveMessage:
     headers: {type: object, additionalProperties: {type: array, items: {type: string}}}
     size: {type: integer, format: int64, description: 'Payload bytes, whole.'}
     payload: {$ref: '#/components/schemas/Payload'}
+    decoded: {$ref: '#/components/schemas/DecodedPayload'}
 
 MessageTail:
   type: object
