@@ -57,7 +57,10 @@ final class Redactor {
         // NUL marks the places, so that a short secret cannot match inside an earlier replacement.
         String result = NATS_SECRET.matcher(text.replace('\0', ' ')).replaceAll("\0");
         for (String secret : hidden) {
-            result = result.replace(secret, "\0");
+            // A gap inside a known word would reveal a short secret, so only whole words match it.
+            result = secret.length() < MIN_PART_CHARACTERS
+                    ? result.replaceAll("(?<!\\p{Alnum})" + Pattern.quote(secret) + "(?!\\p{Alnum})", "\0")
+                    : result.replace(secret, "\0");
         }
         return result.replace("\0", "[secret]");
     }

@@ -64,7 +64,11 @@ public final class ConnectorException extends RuntimeException {
                 case SSLException _, CertificateException _ -> {
                     return retry(Cause.TLS, "TLS failed: " + detail).causedBy(failure);
                 }
-                case SocketException _, SocketTimeoutException _, TimeoutException _, EOFException _ -> {
+                case EOFException _ -> {
+                    return retry(Cause.UNREACHABLE, "The server closed the connection.")
+                            .causedBy(failure);
+                }
+                case SocketException _, SocketTimeoutException _, TimeoutException _ -> {
                     return retry(Cause.UNREACHABLE, "The connection failed: " + detail)
                             .causedBy(failure);
                 }

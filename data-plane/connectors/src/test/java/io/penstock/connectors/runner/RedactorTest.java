@@ -23,6 +23,12 @@ class RedactorTest {
     }
 
     @Test
+    void hidesAShortSecretOnlyAsAWholeWord() {
+        assertThat(new Redactor(new ConnectorSecrets("top", null, null, null, null)).reason("no topic for 'top'"))
+                .isEqualTo("no topic for '[secret]'");
+    }
+
+    @Test
     void leavesNoPartOfASecretAtTheCut() {
         assertThat(redactor.reason("x".repeat(Redactor.MAX_REASON_CHARACTERS - 5) + "abcdefgh12"))
                 .hasSize(Redactor.MAX_REASON_CHARACTERS)
