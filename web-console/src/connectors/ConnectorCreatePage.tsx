@@ -8,6 +8,7 @@ import { useIdempotencyKey } from '../api/use-idempotency-key';
 import { useWrite } from '../api/use-write';
 import { useHere } from '../frame/here';
 import { ButtonLink } from '../ui/Button';
+import { noteDone } from '../ui/done-notes';
 import { PageHead } from '../ui/Page';
 import { SecretDialog } from '../ui/SecretDialog';
 import { actOn, CHANGES, type Connector, createConnector, deleteConnector, testConnector } from './api';
@@ -40,6 +41,7 @@ export function ConnectorCreatePage() {
           body: stream,
         }),
       );
+      noteDone(`Stream ${stream.name} created.`);
       await refresh('streams');
       form.setFieldValue('stream', stream.name);
     }

@@ -1,3 +1,4 @@
+import { useRef } from 'react';
 import { useStreams } from '../api/queries';
 import { useHere } from '../frame/here';
 import { textProps } from '../lib/form-input';
@@ -29,9 +30,13 @@ export function ConnectorEditor({ form, editing, act, call, onSubmit, cancel, ch
   const { type, guarantee } = form.values;
   const blocked = useChangeDenied(type) ?? (call.busy ? 'The call is under way.' : null);
   const wrong = Object.keys(form.errors).length;
+  const element = useRef<HTMLFormElement>(null);
+  // The button is always in view, but the wrong field may not be.
+  const showError = () =>
+    requestAnimationFrame(() => element.current?.querySelector('.wrong')?.scrollIntoView({ block: 'center' }));
   return (
     <div className="form-grid">
-      <form noValidate onSubmit={form.onSubmit(() => void onSubmit())}>
+      <form ref={element} noValidate onSubmit={(event) => form.onSubmit(() => void onSubmit(), showError)(event)}>
         <Group title="Connector">
           {editing ? null : (
             <Choice
@@ -76,7 +81,13 @@ export function ConnectorEditor({ form, editing, act, call, onSubmit, cancel, ch
         <div className="action-bar">
           <div className="outcome">
             {children}
-            {call.error ? <ErrorLine error={call.error} /> : null}
+            {call.error?.code === 'validation_failed' ? (
+              <p className="error-line break" role="alert">
+                {call.error.message}
+              </p>
+            ) : call.error ? (
+              <ErrorLine error={call.error} />
+            ) : null}
           </div>
           <Button type="submit" look="primary" blocked={blocked}>
             {act}

@@ -9,7 +9,7 @@ import { isInbound, remoteName } from './words';
 /** Terms and values. A term without a value is left out. */
 function Facts({ facts }: { facts: Record<string, React.ReactNode> }) {
   return (
-    <dl className="pairs even">
+    <dl className="pairs">
       {Object.entries(facts).map(([term, value]) =>
         value ? (
           <Fragment key={term}>

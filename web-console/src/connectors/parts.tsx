@@ -27,7 +27,7 @@ export function TestNote({ busy, result }: { busy: boolean; result: ConnectorTes
     <Note
       tone={result.ok ? 'steady' : 'fault'}
       role={result.ok ? 'status' : 'alert'}
-      title={result.ok ? 'The connection works' : CAUSES[result.cause ?? 'internal']}
+      title={result.ok ? 'The test passed' : CAUSES[result.cause ?? 'internal']}
     >
       <span className="break">{result.message}</span>
     </Note>

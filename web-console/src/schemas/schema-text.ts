@@ -15,7 +15,9 @@ export const laidOut = (schema: string): string => layOutJson(schema) ?? schema.
 export function withReferences({ schema, references = [] }: SchemaInput): string {
   return [
     laidOut(schema),
-    ...references.map(({ name, subject, version }) => `reference ${name}: ${subject} v${version}`),
+    ...references.map(
+      ({ name, subject, version }) => `reference ${name}: ${subject} ${version > 0 ? `v${version}` : 'latest'}`,
+    ),
   ].join('\n');
 }
 

@@ -40,8 +40,8 @@ function SchemaFacts({ decoded }: { decoded: NonNullable<LiveMessage['decoded']>
     <>
       <dt>Schema</dt>
       <dd>
-        {decoded.schema ? <SchemaLink name={decoded.schema} version={decoded.version} /> : null} <span className="ink3">id {decoded.schema_id}</span>{' '}
-        <span className="mono">{decoded.message_type}</span>
+        <SchemaLink name={decoded.schema} version={decoded.version} />, id {decoded.schema_id}
+        {decoded.message_type ? `, message ${decoded.message_type}` : null}
       </dd>
       {decoded.error ? (
         <>
@@ -78,7 +78,7 @@ export function MessageViewer({ account, stream, message, title, onNewer, onOlde
   const json = useMemo(() => payloadJson(payload), [payload]);
   const decoded = whole.data?.decoded ?? message.decoded;
   const decodedJson = useMemo(() => (decoded?.json ? (layOutJson(decoded.json) ?? decoded.json) : null), [decoded]);
-  const views = (['Decoded', 'JSON', 'Text', 'Hex', 'Binary'] as const).filter((one) => (one === 'Decoded' ? decodedJson !== null && decodedJson !== json : one !== 'JSON' || json !== null));
+  const views = (['Decoded', 'JSON', 'Text', 'Hex', 'Binary'] as const).filter((one) => (one === 'Decoded' ? decodedJson !== null : one !== 'JSON' || json !== null));
   const view = asked && views.includes(asked) ? asked : views.includes('Decoded') ? 'Decoded' : bestView(payload, json);
   const text = useMemo(() => (view === 'Decoded' ? decodedJson : view === 'JSON' ? json : shownAs(view, payload)) ?? '', [view, decodedJson, json, payload]);
   const address = (name: string, sequence: string) =>
