@@ -40,7 +40,7 @@ class StandingTest extends PlanTest {
 
     private static final Pattern ALSO_WHILE_RESTRICTED = Pattern.compile(
             "registerSchema|setRegistry.*|putSchemaBindings|"
-                    + "(update|rotate).*|(pause|resume|reset|unpin)Consumer|deleteRevocation|redriveDeadLetters|promoteMirror");
+                    + "(update|rotate).*|(pause|resume|reset|unpin)Consumer|(pause|resume|reset)Connector|deleteRevocation|redriveDeadLetters|promoteMirror");
 
     private static final Set<String> OF_NO_ORGANISATION = Set.of(
             "logout",
