@@ -114,6 +114,35 @@ class RealConnectorsTest extends ApiTest {
     }
 
     @Test
+    void aKafkaOutGetsASmallerWindowWhereItsStreamDemandsOne() {
+        String streams = tenant.accountPath() + "/streams";
+        succeeded(tenant.api()
+                .post(
+                        streams,
+                        Map.of(
+                                "name",
+                                "L",
+                                "subjects",
+                                List.of("l"),
+                                "consumer_limits",
+                                Map.of("max_ack_pending", 50))));
+        Assignment held = create(Map.of(
+                "name",
+                "out",
+                "type",
+                "kafka_out",
+                "stream",
+                "L",
+                "kafka",
+                Map.of("bootstrap_servers", List.of("kafka.test"), "topic", "t")));
+        assertThat(tenant.api()
+                        .get(streams + "/L/consumers/" + ConnectorNames.consumer(held.id()))
+                        .body()
+                        .findValuesAsText("max_ack_pending"))
+                .containsOnly("50");
+    }
+
+    @Test
     void theUserReachesOnlyItsSubjectsAndEndsWithItsLeaseOrAccount() throws Exception {
         Assignment held = create(Map.of(
                 "name",

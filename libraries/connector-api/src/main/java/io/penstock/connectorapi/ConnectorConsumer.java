@@ -8,9 +8,12 @@ import java.time.Duration;
 public final class ConnectorConsumer {
     public static final Duration ACK_WAIT = Duration.ofSeconds(30);
 
+    /** The window of {@code kafka_out}, which needs large batches because each transaction has a fixed cost. */
+    public static final int MAX_ACK_PENDING = 8_000;
+
     private ConnectorConsumer() {}
 
-    /** The configuration for the JetStream API. {@code max_ack_pending} is the broker's default, which fits the account's limit. */
+    /** The configuration for the JetStream API. Without {@code max_ack_pending}, the broker's default applies. */
     public static ObjectNode config(String connector, Definition definition) {
         ObjectNode config = JsonNodeFactory.instance
                 .objectNode()
@@ -22,6 +25,9 @@ public final class ConnectorConsumer {
                 .put("replay_policy", "instant")
                 .put("ack_wait", ACK_WAIT.toNanos())
                 .put("max_deliver", -1);
+        if (definition.type() == ConnectorType.KAFKA_OUT) {
+            config.put("max_ack_pending", MAX_ACK_PENDING);
+        }
         if (!definition.filterSubjects().isEmpty()) {
             definition.filterSubjects().forEach(config.putArray("filter_subjects")::add);
         }

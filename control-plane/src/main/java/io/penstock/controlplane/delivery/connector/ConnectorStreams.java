@@ -133,7 +133,19 @@ class ConnectorStreams {
                 () -> jetStream.delete(account, "CONSUMER.DELETE." + stream + "." + ConnectorNames.consumer(id)));
     }
 
+    /** If the account or the stream limits {@code max_ack_pending} to less, the broker chooses a value that fits. */
     private void put(String account, String stream, ObjectNode config, String action, boolean dryRun) {
+        try {
+            send(account, stream, config, action, dryRun);
+        } catch (ProblemException refused) {
+            if (!refused.getMessage().contains("max_ack_pending")) {
+                throw refused;
+            }
+            send(account, stream, config.without("max_ack_pending"), action, dryRun);
+        }
+    }
+
+    private void send(String account, String stream, ObjectNode config, String action, boolean dryRun) {
         ObjectNode request = config.objectNode()
                 .put("stream_name", stream)
                 .put("action", action)

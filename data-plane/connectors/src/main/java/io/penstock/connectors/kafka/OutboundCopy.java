@@ -1,6 +1,7 @@
 package io.penstock.connectors.kafka;
 
 import io.penstock.connectorapi.Cause;
+import io.penstock.connectorapi.ConnectorConsumer;
 import io.penstock.connectors.spi.Connector;
 import io.penstock.connectors.spi.ConnectorContext;
 import io.penstock.connectors.spi.ConnectorException;
@@ -11,7 +12,6 @@ import java.util.List;
 
 /** Pulls, writes and acknowledges batches. It halves a refused batch until the message at fault stands alone. */
 final class OutboundCopy {
-    private static final int MAX_BATCH_MESSAGES = 1_000;
     private static final Duration PULL_WAIT = Duration.ofSeconds(1);
 
     private final ConnectorContext context;
@@ -55,7 +55,7 @@ final class OutboundCopy {
             stalls = 0;
         }
         if (result.refusal().isEmpty()) {
-            batchSize = Math.min(MAX_BATCH_MESSAGES, batchSize * 2);
+            batchSize = Math.min(ConnectorConsumer.MAX_ACK_PENDING, batchSize * 4);
         } else if (batch.size() > 1) {
             batchSize = batch.size() / 2;
         } else {

@@ -1,12 +1,14 @@
 package io.penstock.connectors.kafka;
 
 import io.penstock.connectorapi.Cause;
+import io.penstock.connectorapi.ConnectorConsumer;
 import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.connectors.stream.MessageKey;
 import io.penstock.connectors.stream.SentBatch;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -14,7 +16,8 @@ import java.util.Set;
  * acknowledges these messages instead of writing them again.
  *
  * <p>The text is stored in tenants' Kafka clusters, so it must stay readable. It is the consumer's creation time and the
- * newest message's time, each with a semicolon, then {@code delta[@redrive time],} for each message. Numbers are in base 36.
+ * newest message's time, each with a semicolon, then {@code delta[*count][@redrive time],} for each run of consecutive
+ * sequences. The delta counts from the start of the run before. Numbers are in base 36.
  *
  * @param messages how many of the offered messages fit
  */
@@ -28,15 +31,23 @@ record Receipt(String text, int messages) {
         StringBuilder text = new StringBuilder(consumerCreated + ";" + Long.toString(newest, RADIX) + ";");
         long previous = 0;
         int messages = 0;
-        for (MessageKey key : keys) {
-            String redriven = key.redrivenAt() == 0 ? "" : "@" + Long.toString(key.redrivenAt(), RADIX);
-            String entry = Long.toString(key.sequence() - previous, RADIX) + redriven + ",";
+        while (messages < keys.size()) {
+            MessageKey first = keys.get(messages);
+            int count = 1;
+            while (messages + count < keys.size()
+                    && keys.get(messages + count)
+                            .equals(new MessageKey(first.sequence() + count, first.redrivenAt()))) {
+                count++;
+            }
+            String entry = Long.toString(first.sequence() - previous, RADIX)
+                    + (count == 1 ? "" : "*" + Integer.toString(count, RADIX))
+                    + (first.redrivenAt() == 0 ? "" : "@" + Long.toString(first.redrivenAt(), RADIX)) + ",";
             if (text.length() + entry.length() > MAX_BYTES) {
                 break;
             }
             text.append(entry);
-            previous = key.sequence();
-            messages++;
+            previous = first.sequence();
+            messages += count;
         }
         return new Receipt(text.toString(), messages);
     }
@@ -53,11 +64,16 @@ record Receipt(String text, int messages) {
             String[] entries = text.substring(prefix.length()).split("[;,]", 0);
             for (int i = 1; i < entries.length; i++) {
                 String[] parts = entries[i].split("@", 2);
-                sequence += Long.parseLong(parts[0], RADIX);
-                keys.add(new MessageKey(sequence, parts.length == 1 ? 0 : Long.parseLong(parts[1], RADIX)));
+                String[] run = parts[0].split("\\*", 2);
+                sequence += Long.parseLong(run[0], RADIX);
+                int count = run.length == 1 ? 1 : Integer.parseInt(run[1], RADIX);
+                Objects.checkFromIndexSize(keys.size(), count, ConnectorConsumer.MAX_ACK_PENDING);
+                for (int n = 0; n < count; n++) {
+                    keys.add(new MessageKey(sequence + n, parts.length == 1 ? 0 : Long.parseLong(parts[1], RADIX)));
+                }
             }
             return new SentBatch(keys, Long.parseLong(entries[0], RADIX));
-        } catch (NumberFormatException e) {
+        } catch (NumberFormatException | IndexOutOfBoundsException e) {
             throw ConnectorException.stall(
                     Cause.POSITION_LOST,
                     "The offset metadata of the connector's Kafka group was changed. Reset the connector.");

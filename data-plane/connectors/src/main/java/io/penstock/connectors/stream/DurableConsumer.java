@@ -2,6 +2,7 @@ package io.penstock.connectors.stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.connectorapi.Cause;
+import io.penstock.connectorapi.ConnectorConsumer;
 import io.penstock.connectorapi.ConnectorNames;
 import io.penstock.connectorapi.Definition;
 import io.penstock.connectors.spi.ConnectorContext;
@@ -12,6 +13,8 @@ import java.util.List;
 
 /** Inspects the pull consumer that the control plane created for an outbound connector. Thread-safe. */
 final class DurableConsumer {
+    private static final int MAX_PAGE_ENTRIES = 1_000;
+
     private static final String DEAD_LETTER_SUBJECT = "penstock.dead_letter_subject";
 
     private final BrokerClient broker;
@@ -47,21 +50,26 @@ final class DurableConsumer {
     /** How many more messages a reader can take before it acknowledges any. */
     static long room(JsonNode info) {
         long limit = info.at("/config/max_ack_pending").asLong();
-        return Math.min(limit > 0 ? limit : Long.MAX_VALUE, BrokerClient.MAX_IN_FLIGHT_MESSAGES)
+        return Math.min(limit > 0 ? limit : Long.MAX_VALUE, ConnectorConsumer.MAX_ACK_PENDING)
                 - info.path("num_ack_pending").asLong();
     }
 
     /** The unacknowledged messages, without waiting dead letters. */
     List<Pending> pending() throws InterruptedException {
         List<Pending> pending = new ArrayList<>();
-        for (JsonNode entry : status(BrokerClient.MAX_IN_FLIGHT_MESSAGES).path("pending")) {
-            String state = entry.path("state").asText();
-            boolean due = state.equals("awaiting_redelivery");
-            if (due || state.equals("in_flight")) {
-                pending.add(new Pending(
-                        entry.path("stream_seq").asLong(),
-                        entry.path("redriven").asBoolean(),
-                        due));
+        String after = "0";
+        for (int read = 0; after != null && read < ConnectorConsumer.MAX_ACK_PENDING; read += MAX_PAGE_ENTRIES) {
+            JsonNode page = status(after, MAX_PAGE_ENTRIES);
+            after = page.path("next").textValue();
+            for (JsonNode entry : page.path("pending")) {
+                String state = entry.path("state").asText();
+                boolean due = state.equals("awaiting_redelivery");
+                if (due || state.equals("in_flight")) {
+                    pending.add(new Pending(
+                            entry.path("stream_seq").asLong(),
+                            entry.path("redriven").asBoolean(),
+                            due));
+                }
             }
         }
         return pending;
@@ -69,7 +77,7 @@ final class DurableConsumer {
 
     /** Returns whether dead letters wait to be stored, and throws if their stream refuses them. */
     boolean checkDeadLetters() throws InterruptedException {
-        JsonNode status = status(0);
+        JsonNode status = status("0", 0);
         if (status.path("stall_reason").asText().equals("dead_letter_refused")) {
             throw ConnectorException.stall(
                     Cause.STREAM,
@@ -92,8 +100,8 @@ final class DurableConsumer {
         return "$JS.API.CONSUMER.MSG.NEXT." + path;
     }
 
-    private JsonNode status(int limit) throws InterruptedException {
-        return broker.call("CONSUMER.STATUS." + path, "{\"limit\":" + limit + "}");
+    private JsonNode status(String after, int limit) throws InterruptedException {
+        return broker.call("CONSUMER.STATUS." + path, "{\"after\":\"" + after + "\",\"limit\":" + limit + "}");
     }
 
     private String unmetRequirement(JsonNode config) {

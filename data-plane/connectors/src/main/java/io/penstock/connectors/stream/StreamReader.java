@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nats.client.Message;
 import io.penstock.connectorapi.Cause;
+import io.penstock.connectorapi.ConnectorConsumer;
 import io.penstock.connectorapi.Definition;
 import io.penstock.connectors.spi.ConnectorContext;
 import io.penstock.connectors.spi.ConnectorException;
@@ -152,7 +153,7 @@ public final class StreamReader implements AutoCloseable {
         if (deadLettersMayWait && unconfirmed.isEmpty()) {
             deadLettersMayWait = consumer.checkDeadLetters();
         }
-        int count = Math.min(max, BrokerClient.MAX_IN_FLIGHT_MESSAGES - unsettled.size());
+        int count = Math.min(max, ConnectorConsumer.MAX_ACK_PENDING - unsettled.size());
         long bytes = BrokerClient.MAX_IN_FLIGHT_BYTES - unsettledBytes;
         if (count <= 0 || bytes <= 0) {
             return List.of();

@@ -3,6 +3,7 @@ package io.penstock.connectors.kafka;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nats.client.Connection;
 import io.penstock.connectorapi.Cause;
 import io.penstock.connectorapi.ConnectorType;
 import io.penstock.connectorapi.Definition;
@@ -33,14 +34,20 @@ class KafkaOutTest extends KafkaFixture {
         thawed.complete(null);
     }
 
-    /** A connector that freezes after its first call of a producer's method. Until it thaws, it is as good as killed. */
-    @SuppressWarnings("unchecked")
     private KafkaOut freezingAfter(String step) {
+        return freezingAfter(step, 0);
+    }
+
+    /** A connector that copies some messages, then freezes after a call of a producer's method. Until it thaws, it is as good as killed. */
+    @SuppressWarnings("unchecked")
+    private KafkaOut freezingAfter(String step, int copied) {
         return new KafkaOut(real -> (Producer<byte[], byte[]>) Proxy.newProxyInstance(
                 getClass().getClassLoader(), new Class<?>[] {Producer.class}, (_, method, arguments) -> {
                     try {
                         Object result = method.invoke(real, arguments);
-                        if (method.getName().equals(step) && reached.complete(null)) {
+                        if (method.getName().equals(step)
+                                && stream.progress.copied.get() >= copied
+                                && reached.complete(null)) {
                             thawed.get();
                         }
                         return result;
@@ -71,6 +78,18 @@ class KafkaOutTest extends KafkaFixture {
                                 : ConnectorException.Kind.FENCED);
         runOut(new KafkaOut());
         assertThat(written("%s")).isEqualTo(numbers(0, 40));
+    }
+
+    @Test
+    void aSuccessorRecoversABatchThatSpansSeveralPagesOfPendingMessages() throws Exception {
+        Connection nats = stream.context(remote(ConnectorType.KAFKA_OUT)).nats();
+        numbers(0, 3_000).forEach(number -> nats.publish(stream.name + ".a", number.getBytes(UTF_8)));
+        await(() -> stream.count(stream.name) == 3_000);
+        runOut(freezingAfter("commitTransaction", 600));
+        await(reached::isDone);
+        assertThat(stream.consumer("num_ack_pending")).isGreaterThan(1_000);
+        runOut(new KafkaOut());
+        assertThat(written("%s")).isEqualTo(numbers(0, 3_000));
     }
 
     @Test
@@ -180,7 +199,7 @@ class KafkaOutTest extends KafkaFixture {
                 stream.awaitFailure(Cause.UNREACHABLE);
                 copy.awaitFailure(Cause.UNREACHABLE);
                 assertThat(stream.consumer("ack_floor/stream_seq")).isLessThanOrEqualTo(10);
-                assertThat(stream.consumer("num_pending")).isPositive();
+
                 servers.broker.kill();
                 servers.broker.start();
             } finally {

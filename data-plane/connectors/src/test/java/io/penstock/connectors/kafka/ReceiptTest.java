@@ -17,10 +17,11 @@ class ReceiptTest {
     @Test
     void keepsItsStoredForm() {
         List<MessageKey> keys = List.of(new MessageKey(36, 0), new MessageKey(37, 0), new MessageKey(2, 71));
-        String text = "2026-01-02T03:04:05.000000006Z;20;10,1,-z@1z,";
+        String text = "2026-01-02T03:04:05.000000006Z;20;10*2,-y@1z,";
         assertThat(Receipt.of(CREATED, 72, keys)).isEqualTo(new Receipt(text, 3));
         assertThat(Receipt.parse(text, CREATED)).isEqualTo(new SentBatch(Set.copyOf(keys), 72));
         assertThat(Receipt.parse(text, CREATED.plusNanos(1))).isEqualTo(SentBatch.NONE);
+        assertThatThrownBy(() -> Receipt.parse(text + "1*zzzzz,", CREATED)).hasMessageContaining("Reset the connector");
         assertThatThrownBy(() -> Receipt.parse(text + "?", CREATED)).hasMessageContaining("Reset the connector");
     }
 
