@@ -138,13 +138,11 @@ class ConnectorsChaos {
                                     IN, number % PARTITIONS, null, Brokers.payload(number, BYTES))))
                             .toList()
                             .getLast()
-                            .get()),
-                    threads.submit(() -> {
-                        others.feedUpTo(to / RECORDS_PER_OTHER_MESSAGE);
-                        return null;
-                    }));
-            int mark = from + ThreadLocalRandom.current().nextInt((to - from) / 2 + 1);
+                            .get()));
+            int mark = from + ThreadLocalRandom.current().nextInt((to - from) / 4 + 1);
             Brokers.await(() -> brokers.stored(IN) > mark && brokers.acknowledged(OUT, OUT) > from);
+            // These few messages would be through before the kill if they were fed earlier.
+            others.feedUpTo(to / RECORDS_PER_OTHER_MESSAGE);
             Victim victim = VICTIMS.get(round % VICTIMS.size());
             System.out.printf(
                     Locale.ROOT,

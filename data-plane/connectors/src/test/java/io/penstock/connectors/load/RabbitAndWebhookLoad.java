@@ -83,16 +83,17 @@ final class RabbitAndWebhookLoad implements AutoCloseable {
     }
 
     void feedUpTo(int count) throws Exception {
-        brokers.fill(WEBHOOK, sent, count, BYTES);
-        brokers.fill(OUT, sent, count, BYTES);
+        int from = sent;
         for (; sent < count; sent++) {
             channel.basicPublish("", IN, MessageProperties.PERSISTENT_BASIC, Brokers.payload(sent, BYTES));
         }
-        channel.waitForConfirmsOrDie(60_000);
+        brokers.fill(WEBHOOK, from, count, BYTES);
+        brokers.fill(OUT, from, count, BYTES);
     }
 
     /** Fails unless every message arrives, and prints the counts either way. */
     void verify() throws Exception {
+        channel.waitForConfirmsOrDie(60_000);
         try {
             Brokers.await(() -> brokers.acknowledged(OUT, OUT) == sent
                     && brokers.acknowledged(WEBHOOK, WEBHOOK) == sent
