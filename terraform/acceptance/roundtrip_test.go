@@ -293,8 +293,8 @@ func (f *folder) copied() []copied {
 		out = append(out, copied{name, answer.Body})
 	}
 	for _, k := range catalog.All() {
-		// The console offers no copy of what belongs to billing or sign-in.
-		if !seen[k.Name] && k.Name != "organization" && !k.Single && k != catalog.Budget {
+		// The console offers no copy of what belongs to billing or sign-in, nor of schemas and connectors.
+		if !seen[k.Name] && k.Name != "organization" && !k.Single && !k.Unlisted && k != catalog.Budget && k != catalog.Connector {
 			f.t.Errorf("nothing of the kind %s is copied", k.Name)
 		}
 	}

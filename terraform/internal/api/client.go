@@ -64,6 +64,8 @@ type Call struct {
 	IfMatch string
 	// Key is the Idempotency-Key of a POST.
 	Key string
+	// DiscardAnswer is for calls whose answer is not a JSON object.
+	DiscardAnswer bool
 }
 
 // Answer to a call.
@@ -181,6 +183,9 @@ func (c *Client) once(ctx context.Context, call Call, body []byte) (*Answer, htt
 		Status:   response.StatusCode,
 		ETag:     response.Header.Get("ETag"),
 		Replayed: response.Header.Get("Idempotent-Replayed") == "true",
+	}
+	if call.DiscardAnswer {
+		return answer, response.Header, nil
 	}
 	if answer.Body, err = decodeObject(content); err != nil {
 		return nil, response.Header, fmt.Errorf("%s %s answered something that is no JSON object: %w", call.Method, call.Path, err)

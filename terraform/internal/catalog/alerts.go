@@ -97,7 +97,7 @@ var findingKinds = words{
 	"ack_wait_too_short", "redelivery_storm", "no_max_deliver", "no_dead_letters", "abandoned_consumer", "dropping_unread", "refused_publishes",
 	"no_byte_limit", "memory_in_production", "one_replica_in_production", "no_replica_to_spare", "edge_site_flapping", "credential_unused",
 	"credential_expiring", "dead_letters_waiting", "dead_letters_refused", "origin_stalled", "edge_site_disconnected",
-	"snapshot_failed", "archive_full",
+	"snapshot_failed", "archive_full", "connector_stalled", "schema_violations",
 }
 
 func (w words) Describe() string { return "Any of `" + strings.Join(w, "`, `") + "`" }

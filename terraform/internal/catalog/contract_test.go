@@ -30,6 +30,8 @@ var derived = map[string][]string{
 	"role_assignment": {"principal_id"},
 	"credential":      {"user_id", "user_public_key"},
 	"kv_entry":        {"account_id", "bucket", "key"},
+	"schema":          {"account_id", "compatibility", "compatibility_policy"},
+	"schema_bindings": {"account_id"},
 	"subscription":    {"current_plan", "scheduled_at"},
 }
 
@@ -70,6 +72,9 @@ func TestEveryFieldThatCanBeSetIsAnAttribute(t *testing.T) {
 		"kv_entry": {"create_only", "expected_revision", "encoding"}, "credential": {"issue_key", "public_key", "ttl"}, "api_token": {"expires_in"},
 		// A mirror is a resource of its own.
 		"stream_share": {"mirror"},
+		"connector":    {"secrets"},
+		// The provider does not import ids and versions, and the API refuses rule sets.
+		"schema": {"version", "ruleSet"},
 	}
 	for _, k := range catalog.All() {
 		for field := range doc.Fields(k.CreateSchema) {
@@ -106,8 +111,10 @@ func TestEveryAddressIsAnOperation(t *testing.T) {
 			checks["PUT"], checks["DELETE"] = item, item
 		case "credential":
 			checks["POST"] = collection
-		case "subscription", "billing_profile", "sign_in_policy":
+		case "subscription", "billing_profile", "sign_in_policy", "schema_bindings":
 			checks["PUT"] = item
+		case "schema":
+			checks["GET"], checks["POST"], checks["DELETE"] = collection+"/latest", collection, item
 		case "sso":
 			checks["PUT"], checks["DELETE"] = item, item
 		case "budget":

@@ -43,7 +43,7 @@ func nameOf(values kind.Values) string {
 // patch is the merge patch of an update, for a plan that went through kind.Cleared.
 func (k *Kind) patch(ctx context.Context, env *Env, config, state, plan kind.Values) (api.Object, error) {
 	patch, err := kind.Patch(k.Attrs, state, plan)
-	if err != nil || len(patch) == 0 || k.Amend == nil {
+	if err != nil || (len(patch) == 0 && state[k.AmendOn] == plan[k.AmendOn]) || k.Amend == nil {
 		return patch, err
 	}
 	return patch, k.Amend(ctx, env, config, state, patch)

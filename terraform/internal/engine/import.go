@@ -35,7 +35,7 @@ func (k *Kind) Resolve(ctx context.Context, env *Env, id string) (kind.Values, e
 	}
 	skipped := len(chain) - len(parts)
 	refs := kind.Values{}
-	if skipped > 0 && (!IsID(parts[0]) || strings.Contains(k.Item, "{organization}")) {
+	if skipped > 0 && (!IsID(parts[0]) || strings.Contains(k.Item, "{organization}") || (len(parts) == 1 && strings.Contains(k.Item, "{account}"))) {
 		// Only the provider's organisation and project can stand for what is left out.
 		switch above := chain[skipped-1]; {
 		case above.Name == "project" && env.Project != "":

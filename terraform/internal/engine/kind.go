@@ -34,6 +34,8 @@ type Kind struct {
 	ByName bool
 	// Single kinds exist at most once in each organisation. They are ByName, have no list, and are imported by their organisation.
 	Single bool
+	// Unlisted kinds have no list for `terraform query`.
+	Unlisted bool
 	// Ref is the attribute by which objects below point to this one; default the kind's name.
 	Ref string
 	// NameAttr holds the last segment of a by-name kind; default "name".
@@ -65,6 +67,8 @@ type Kind struct {
 	Plan func(ctx context.Context, env *Env, step *PlanStep) error
 	// Amend may complete the patch of an update, and of its dry run, where the patch is not empty.
 	Amend func(ctx context.Context, env *Env, config, state kind.Values, patch api.Object) error
+	// AmendOn names a local attribute whose change calls Amend for an empty patch too.
+	AmendOn string
 	// GuardDestroy refuses a destroy that would lose data; at plan and again at apply.
 	GuardDestroy func(ctx context.Context, env *Env, state kind.Values) error
 	// Create, Fetch, Change and Remove replace the plain calls where the API is not plain.

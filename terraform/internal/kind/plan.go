@@ -76,7 +76,7 @@ func Objections(attrs []Attr, state, plan Values) []Objection {
 		if Same(a, from, to) || (a.Droppable && to == nil) {
 			continue
 		}
-		unsure := hasUnknown(to)
+		unsure := HasUnknown(to)
 		switch a.Change {
 		case Refused:
 			out = append(out, Objection{Path: []string{a.Name}, Unsure: unsure, Text: fmt.Sprintf("`%s` is %s and cannot become %s: a new object would start empty. %s",

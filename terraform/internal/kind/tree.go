@@ -25,20 +25,21 @@ func Certain(values Values) Values {
 	out := make(Values, len(values))
 	for name, value := range values {
 		out[name] = value
-		if hasUnknown(value) {
+		if HasUnknown(value) {
 			out[name] = Unknown
 		}
 	}
 	return out
 }
 
-func hasUnknown(value any) bool {
+// HasUnknown tells whether a value, or any value inside it, is unknown.
+func HasUnknown(value any) bool {
 	switch v := value.(type) {
 	case []any:
-		return slices.ContainsFunc(v, hasUnknown)
+		return slices.ContainsFunc(v, HasUnknown)
 	case Values:
 		for _, inner := range v {
-			if hasUnknown(inner) {
+			if HasUnknown(inner) {
 				return true
 			}
 		}

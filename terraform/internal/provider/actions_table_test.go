@@ -44,6 +44,8 @@ var expected = map[string]string{
 	"billing_profile.organization": "error", "subscription.organization": "error", "budget.organization": "error",
 	"sso.organization": "error", "sign_in_policy.organization": "error",
 	"notification_channel.organization": "error", "notification_channel.type": "error", "alert_rule.account": "replace",
+	"connector.account": "error", "connector.type": "error", "connector.stream": "error", "connector.kafka": "error",
+	"schema.account": "error", "schema.name": "error", "schema_bindings.account": "replace", "schema_bindings.stream": "replace",
 }
 
 // Every attribute of every kind is changed alone, and the plan does what the table says.

@@ -16,6 +16,10 @@ func TestExamplesOfAllKindsApplyTogether(t *testing.T) {
 	f := serve(t)
 	var all strings.Builder
 	for _, k := range catalog.All() {
+		if k == catalog.Connector || k == catalog.Schema || k == catalog.SchemaBindings {
+			// The acceptance tests apply these examples, which need the real registry and secret store.
+			continue
+		}
 		content, err := os.ReadFile(filepath.Join("..", "..", "examples", "resources", k.TypeName(), "resource.tf"))
 		if err != nil {
 			t.Fatal(err)

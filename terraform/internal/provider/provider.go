@@ -163,7 +163,7 @@ func (p *penstock) Resources(context.Context) []func() resource.Resource {
 func (p *penstock) ListResources(context.Context) []func() list.ListResource {
 	var out []func() list.ListResource
 	for _, k := range catalog.All() {
-		if !k.Single {
+		if !k.Single && !k.Unlisted {
 			out = append(out, engine.NewList(k))
 		}
 	}

@@ -32,8 +32,8 @@ func configuredBefore(t *testing.T, a kind.Attr, value any) []byte {
 func TestEveryDeletedLineIsTakenBack(t *testing.T) {
 	server := configured(t, serve(t))
 	// The first needs the real object (see TestInactiveThresholdStays); the second is the key of a credential, which only a rotation changes;
-	// the third cannot be emptied.
-	elsewhere := []string{"consumer.inactive_threshold", "credential.public_key", "billing_profile.currency"}
+	// the others cannot be emptied.
+	elsewhere := []string{"consumer.inactive_threshold", "credential.public_key", "billing_profile.currency", "connector.kafka"}
 	for _, k := range catalog.All() {
 		for _, a := range k.Attrs {
 			name := k.Name + "." + a.Name

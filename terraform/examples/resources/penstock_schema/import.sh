@@ -1,0 +1,2 @@
+#!/bin/sh
+terraform import penstock_schema.example 'acme/prod/orders/orders-value'
