@@ -89,15 +89,11 @@ func createBindings(ctx context.Context, env *engine.Env, k *engine.Kind, plan k
 }
 
 func putBindings(ctx context.Context, env *engine.Env, values kind.Values, etag string) (*api.Answer, error) {
-	path, err := engine.Expand(bindingsPath, values)
-	if err != nil {
-		return nil, err
-	}
 	body, err := kind.Body([]kind.Attr{bindingList}, values)
 	if err != nil {
 		return nil, err
 	}
-	answer, err := env.Client.Do(ctx, api.Call{Method: http.MethodPut, Path: path, Body: body, IfMatch: etag})
+	answer, err := putWhole(ctx, env, &engine.Kind{Item: bindingsPath}, values, body, etag)
 	if err == nil && answer.Body["state"] != "synced" {
 		answer.Body["warnings"] = []any{"The bindings are saved, but the stream does not enforce them yet. " + api.Text(answer.Body, "reason")}
 	}
