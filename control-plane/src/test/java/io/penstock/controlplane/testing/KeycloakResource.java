@@ -29,7 +29,7 @@ public final class KeycloakResource implements QuarkusTestResourceLifecycleManag
 
     private static final String CONSOLE_SECRET = "consolesecretconsolesecret";
     private static final String CONTROL_PLANE_SECRET = "cpsecretcpsecretcpsecret";
-    private static final Duration PATIENCE = Duration.ofMinutes(5);
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     private Path home;
     private Process process;

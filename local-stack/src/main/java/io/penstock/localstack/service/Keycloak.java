@@ -89,8 +89,9 @@ public final class Keycloak implements Service {
         }
     }
 
+    /** The first start builds Keycloak and creates its schema, which can exceed five minutes on two busy cores. */
     @Override
     public Duration startLimit() {
-        return Duration.ofMinutes(5);
+        return Duration.ofMinutes(10);
     }
 }

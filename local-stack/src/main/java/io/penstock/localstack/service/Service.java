@@ -24,7 +24,7 @@ public interface Service {
 
     /** How long a start may take on a slow machine. */
     default Duration startLimit() {
-        return Duration.ofMinutes(2);
+        return Duration.ofMinutes(5);
     }
 
     /** The signal that stops it cleanly is TERM; how long it may take before it is killed. */
