@@ -92,11 +92,17 @@ class ReleasedStackTest {
         for (String line : lines) {
             JsonNode recorded = JSON.readTree(line.replaceAll("nats-leaf://localhost:\\d+", leafUrl));
             String path = recorded.path("path").asText();
-            if (release.equals(TestingStack.FIRST_RELEASE) && path.equals("/v1/principal")) {
+            if (path.equals("/v1/principal")) {
                 // An owner's token with the scope * holds every permission, also those added since.
-                ((ArrayNode) recorded.at("/answer/organizations/0/permissions"))
-                        .add("billing:read")
-                        .add("billing:write");
+                ArrayNode permissions = (ArrayNode) recorded.at("/answer/organizations/0/permissions");
+                if (release.equals(TestingStack.FIRST_RELEASE)) {
+                    permissions.add("billing:read").add("billing:write");
+                }
+                permissions
+                        .add("connectors:read")
+                        .add("connectors:write")
+                        .add("schemas:read")
+                        .add("schemas:write");
             }
             compare(path, recorded.path("answer"), read(path, recorded.path("answer")), differences);
         }
