@@ -26,6 +26,7 @@ Usage: ./penstock test [SUITE ...]      without a name: the gate, as in CI; A+B+
             root and network namespaces
   upgrade   three nodes of the last release are upgraded one by one under load; needs the same, and the git history
 
+The gate runs a fifth of the largest sets of generated cases; a suite that is named runs all of them.
 A test that lacks a tool or a right is named and left out; with CI=true it fails the run.
 
 Longer, on request:
@@ -309,7 +310,10 @@ run_suites() {
   case ${1:-} in -h | --help) suite_help; return 0 ;; esac
   # The first group needs no Java build and uses the core that the build often leaves free. Long suites come first.
   # Chaos and upgrade run alone: they add network interfaces, which makes a browser drop its requests.
-  [ $# -gt 0 ] || set -- quick+lint+provider+console e2e+wire+services+acceptance+recovery+connectors+faults chaos upgrade
+  if [ $# -eq 0 ]; then
+    set -- quick+lint+provider+console e2e+wire+services+acceptance+recovery+connectors+faults chaos upgrade
+    export MAVEN_ARGS="-Dpenstock.sample=5 ${MAVEN_ARGS:-}"
+  fi
   for suite in ${*//+/ }; do
     case " $SUITES " in *" ${suite/#deploy:*/deploy} "*) ;; *) say "penstock: there is no suite \"$suite\""; suite_help >&2; exit 2 ;; esac
   done

@@ -9,10 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** Variants of a valid call in which one field, query parameter or path segment has a value that is easily mishandled. */
 public final class OddInputs {
     private static final JsonNode DOCUMENT = new Contract().document();
+    private static final int SAMPLE = Integer.getInteger("penstock.sample", 1);
     private static final String NUL = "a\0b";
     /** Random, so that PostgreSQL cannot compress it into an index entry. */
     private static final String LONG = new BigInteger(20_000, new Random(1)).toString(36);
@@ -55,7 +57,10 @@ public final class OddInputs {
                 }
             }
         }
-        return calls;
+        return IntStream.range(0, calls.size())
+                .filter(i -> (i + operation.id().hashCode()) % SAMPLE == 0)
+                .mapToObj(calls::get)
+                .toList();
     }
 
     private static List<Object> values(JsonNode reference, int depth) {

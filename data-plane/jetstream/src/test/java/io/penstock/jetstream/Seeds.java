@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <ul>
  *   <li>{@code penstock.seed}: this one alone
  *   <li>{@code penstock.seeds}: so many instead of the usual number
+ *   <li>{@code penstock.sample}: divides the usual number
  *   <li>{@code penstock.seeds.from}: the first of them, default 1
  *   <li>{@code penstock.seeds.threads}: how many at a time, default one a processor, at most two
  * </ul>
@@ -19,6 +20,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class Seeds {
     private static final long TELL_NANOS = 10_000_000_000L;
+    private static final int MIN_SAMPLE = 60;
 
     /** A run of a simulation; throws when a promise does not hold. */
     public interface Simulation {
@@ -45,8 +47,12 @@ public final class Seeds {
         this.simulation = simulation;
         int one = Integer.getInteger("penstock.seed", 0);
         this.first = one > 0 ? one : Integer.getInteger("penstock.seeds.from", 1);
-        this.count = one > 0 ? 1 : Integer.getInteger("penstock.seeds", usual);
+        this.count = one > 0 ? 1 : Integer.getInteger("penstock.seeds", sampled(usual));
         this.next = new AtomicInteger(first);
+    }
+
+    private static int sampled(int usual) {
+        return Math.min(usual, Math.max(MIN_SAMPLE, usual / Integer.getInteger("penstock.sample", 1)));
     }
 
     /** Plays a simulation with the seeds that are wanted; {@code usual} is how many in every build. */

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StreamStoreModelTest {
     private static final Path ROOT = Path.of("/store/jetstream");
     private static final StoreOptions SMALL = new StoreOptions(4096, 300, 600, 3000, 2, 6);
+    private static final int SAMPLE = Integer.getInteger("penstock.sample", 1);
 
     @Parameter(0)
     private TestingDisk.Kind kind;
@@ -109,7 +110,7 @@ class StreamStoreModelTest {
 
     @Test
     void memoryStoreDoesWhatTheModelDoes() {
-        for (long seed = 0; seed < (archived ? 1 : 60); seed++) {
+        for (long seed = 0; seed < (archived ? 1 : 60); seed += SAMPLE) {
             long at = seed;
             described(seed, () -> {
                 Random random = new Random(at);
@@ -128,7 +129,7 @@ class StreamStoreModelTest {
 
     @Test
     void fileStoreDoesWhatTheModelDoesOverCheckpointsAndRestarts() {
-        for (long seed = 0; seed < (paged ? 15 : compressed ? 30 : 60); seed++) {
+        for (long seed = 0; seed < (paged ? 15 : compressed ? 30 : 60); seed += SAMPLE) {
             long at = seed;
             described(seed, () -> runFile(at));
         }
@@ -252,7 +253,7 @@ class StreamStoreModelTest {
         int step = compressed ? 2 : 1;
         // Chunks take more calls to the disk, and tiny pages many more.
         int stretch = paged ? 3 : 1;
-        for (int crash = kind == TestingDisk.Kind.PLAIN ? 1 : step; crash < 400; crash += step * stretch) {
+        for (int crash = kind == TestingDisk.Kind.PLAIN ? 1 : step; crash < 400; crash += step * stretch * SAMPLE) {
             long at = (long) crash * Math.max(2, stretch);
             described(crash, () -> crashAndReplay(at));
         }

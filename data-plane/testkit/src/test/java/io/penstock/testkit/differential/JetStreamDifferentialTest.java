@@ -22,7 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("wire")
 class JetStreamDifferentialTest {
     private static final long FIRST = Long.getLong("differential.first", 1);
-    private static final int COUNT = Integer.getInteger("differential.count", 300);
+    private static final int COUNT =
+            Integer.getInteger("differential.count", 300 / Integer.getInteger("penstock.sample", 1));
     private static final int MOST_REPORTED = Integer.getInteger("differential.reported", 3);
 
     /** Only a sequence that fails waits this long. */
