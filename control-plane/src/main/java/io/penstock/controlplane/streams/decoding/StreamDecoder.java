@@ -11,6 +11,7 @@ import io.penstock.schema.Binding.Framing;
 import io.penstock.schema.SchemaType;
 import io.penstock.schema.check.Decoded;
 import io.penstock.schema.check.SchemaIds;
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -45,6 +46,8 @@ final class StreamDecoder implements Decoder {
         Decoded decode(int id, Framing framing, String messageType, byte[] payload);
     }
 
+    private record Result(RawMessage message, Messages.DecodedPayload decoded) {}
+
     private record Wanted(int id, String name) {}
 
     private final Schemas schemas;
@@ -52,6 +55,9 @@ final class StreamDecoder implements Decoder {
     private final Supplier<Set<Integer>> ids;
     private final Map<Wanted, Optional<Source>> byId = new HashMap<>();
     private final Map<Binding, Optional<Source>> byBinding = new HashMap<>();
+
+    /** A search tests a message and then shows it. Weak, so that an idle tail keeps nothing. */
+    private WeakReference<Result> last = new WeakReference<>(null);
 
     StreamDecoder(Schemas schemas, String stream) {
         this.schemas = schemas;
@@ -61,6 +67,15 @@ final class StreamDecoder implements Decoder {
 
     @Override
     public Messages.DecodedPayload decode(RawMessage message) {
+        Result result = last.get();
+        if (result == null || !result.message.equals(message)) {
+            result = new Result(message, chooseAndDecode(message));
+            last = new WeakReference<>(result);
+        }
+        return result.decoded;
+    }
+
+    private Messages.DecodedPayload chooseAndDecode(RawMessage message) {
         if (bindings.get().isEmpty()) {
             return null;
         }

@@ -43,7 +43,9 @@ public class Pool {
     public Room room(Scope scope) {
         lock(scope.orgId());
         Entitlement entitlement = entitlement(scope.orgId());
-        return new Room(entitlement, entitlement.limitsNothing() ? PoolUse.NONE : use(scope));
+        return new Room(
+                entitlement,
+                entitlement.limitsNothing() ? PoolUse.NONE : new PoolUse(accounts.of(scope), pooledCounts(scope)));
     }
 
     public long connectorsOf(Scope scope, String accountId) {
@@ -91,26 +93,32 @@ public class Pool {
                         copy.throttles());
     }
 
+    /** Returns the use for reports. Unlike {@link #room}, it counts the schema versions of every account. */
     PoolUse use(Scope scope) {
-        Amounts counts = sql.one(
+        long versions = sql.one(
+                "select coalesce(max((select count(*) from schema_version v where v.account_id = a.id)), 0)"
+                        + " from account a where a.org_id = ?1 and a.deleted_at is null",
+                Sql.LONG,
+                scope.orgId());
+        Amounts counts = pooledCounts(scope).plus(new Amounts(Map.of(Limit.SCHEMA_VERSIONS, versions)));
+        return new PoolUse(accounts.of(scope), counts);
+    }
+
+    private Amounts pooledCounts(Scope scope) {
+        return sql.one(
                 "select (select count(*) from project where org_id = ?1 and deleted_at is null),"
                         + " (select count(*) from membership where org_id = ?1) + (select count(*) from invitation"
                         + " where org_id = ?1 and state = 'pending' and expires_at > ?2),"
                         + " (select count(*) from connector c join account a on a.id = c.account_id"
-                        + " where c.org_id = ?1 and a.deleted_at is null),"
-                        + " (select max((select count(*) from schema_version v where v.account_id = a.id))"
-                        + " from account a where a.org_id = ?1 and a.deleted_at is null)",
+                        + " where c.org_id = ?1 and a.deleted_at is null)",
                 row -> new Amounts(Map.of(
                         Limit.PROJECTS,
                         row.getLong(1),
                         Limit.MEMBERS,
                         row.getLong(2),
                         Limit.CONNECTORS,
-                        row.getLong(3),
-                        Limit.SCHEMA_VERSIONS,
-                        row.getLong(4))),
+                        row.getLong(3))),
                 scope.orgId(),
                 clock.instant());
-        return new PoolUse(accounts.of(scope), counts);
     }
 }
