@@ -8,12 +8,22 @@ import java.util.function.LongSupplier;
 
 /**
  * Shares the threads that compile and check schemas. An account holds one thread at a time, and the account that has
- * used least time goes next. Thread-safe.
+ * used least time goes next. One check or compilation can far outlast a slice, so as many threads again are reserved for
+ * accounts that use little time. Thread-safe.
  */
 public final class SchemaThreads {
-    public static final int THREADS = Math.max(2, Runtime.getRuntime().availableProcessors() / 4);
+    static final int SHARED_THREADS = Math.max(2, Runtime.getRuntime().availableProcessors() / 4);
+    public static final int MAX_THREADS = 2 * SHARED_THREADS;
 
     private static final long SLICE_NANOS = 1_000_000L;
+
+    /** Work adds this multiple of its time to a lane's debt, which passing time pays off. */
+    private static final int DEBT_FACTOR = 5;
+
+    /** A lane with more debt gets no reserved thread. */
+    private static final long QUIET_DEBT_NANOS = 50_000_000L;
+
+    private static final long MAX_DEBT_NANOS = 1_000_000_000L;
 
     /** Work that is done in slices. */
     public interface Job {
@@ -27,6 +37,7 @@ public final class SchemaThreads {
         private boolean scheduled;
         private long usedNanos;
         private long ticket;
+        private long debtEndsAt = Long.MIN_VALUE;
     }
 
     private final Executor threads;
@@ -39,7 +50,12 @@ public final class SchemaThreads {
 
     private long tickets;
 
-    /** @param threads has {@link #THREADS} threads; its queue holds at most one task for each account */
+    /** The lanes that hold or await a shared thread. */
+    private int sharing;
+
+    private int reservedInUse;
+
+    /** @param threads has {@link #MAX_THREADS} threads, and gets at most that many tasks at a time */
     public SchemaThreads(Executor threads, LongSupplier clock) {
         this.threads = threads;
         this.clock = clock;
@@ -56,9 +72,19 @@ public final class SchemaThreads {
     private void schedule(Lane lane) {
         lane.scheduled = true;
         lane.usedNanos = Math.max(lane.usedNanos, floorNanos);
+        if (sharing >= SHARED_THREADS
+                && reservedInUse < MAX_THREADS - SHARED_THREADS
+                && lane.debtEndsAt <= clock.getAsLong() + QUIET_DEBT_NANOS) {
+            reservedInUse++;
+            Job job = lane.jobs.removeFirst();
+            threads.execute(() -> run(lane, job, true));
+            return;
+        }
         lane.ticket = tickets++;
         ready.add(lane);
-        threads.execute(this::runNext);
+        if (++sharing <= SHARED_THREADS) {
+            threads.execute(this::runNext);
+        }
     }
 
     private void runNext() {
@@ -69,19 +95,30 @@ public final class SchemaThreads {
             job = lane.jobs.removeFirst();
             floorNanos = lane.usedNanos;
         }
+        run(lane, job, false);
+    }
+
+    private void run(Lane lane, Job job, boolean reserved) {
         long start = clock.getAsLong();
         try {
             if (job.run(start + SLICE_NANOS)) {
                 submit(lane, job);
             }
         } finally {
-            finished(lane, clock.getAsLong() - start);
+            finished(lane, reserved, start, clock.getAsLong());
         }
     }
 
-    private synchronized void finished(Lane lane, long nanos) {
-        lane.usedNanos += nanos;
+    private synchronized void finished(Lane lane, boolean reserved, long start, long end) {
+        lane.usedNanos += end - start;
+        lane.debtEndsAt =
+                Math.min(Math.max(lane.debtEndsAt, start) + DEBT_FACTOR * (end - start), end + MAX_DEBT_NANOS);
         lane.scheduled = false;
+        if (reserved) {
+            reservedInUse--;
+        } else if (--sharing >= SHARED_THREADS) {
+            threads.execute(this::runNext);
+        }
         if (!lane.jobs.isEmpty()) {
             schedule(lane);
         }

@@ -29,7 +29,7 @@ public final class NodeLoops implements AutoCloseable {
 
     /** Its threads start with the first schema. */
     private final ExecutorService schemas = Executors.newFixedThreadPool(
-            SchemaThreads.THREADS,
+            SchemaThreads.MAX_THREADS,
             Thread.ofPlatform().name("jetstream-schema-", 1).daemon().factory());
 
     /** @param groupLoops how many there are beside the control loop */

@@ -37,6 +37,26 @@ class SchemaThreadsTest {
     }
 
     @Test
+    void aQuietAccountRunsWhileCostlyOnesHoldEverySharedThread() {
+        for (int i = 0; i <= SchemaThreads.SHARED_THREADS; i++) {
+            submitEndless(new SchemaThreads.Lane(), 'A', 50_000_000);
+        }
+        run(10 * SchemaThreads.MAX_THREADS);
+        assertThat(tasks).hasSize(SchemaThreads.SHARED_THREADS);
+        // The costly slices never end.
+        tasks.clear();
+
+        submitEndless(new SchemaThreads.Lane(), 'b', 5_000_000);
+        assertThat(run(3)).isEqualTo("bbb");
+        assertThat(tasks).as("no longer quiet").isEmpty();
+
+        for (int i = 0; i < SchemaThreads.MAX_THREADS; i++) {
+            submitEndless(new SchemaThreads.Lane(), 'c', 1);
+        }
+        assertThat(tasks).hasSize(SchemaThreads.MAX_THREADS - SchemaThreads.SHARED_THREADS);
+    }
+
+    @Test
     void accountsGetEqualTimeAndAnIdleOneSavesNoneUp() {
         submitEndless(new SchemaThreads.Lane(), 'A', 4);
         run(100);
