@@ -67,6 +67,12 @@ class BundleTest {
     }
 
     @Test
+    void explainsAFramedPayloadUnderAPlainBinding() {
+        assertThat(publish(STORED, null, "\0\0\0\0\7{}")).contains("Confluent framing");
+        assertThat(publish(STORED, null, "\0\0\0\0\1{}")).doesNotContain("Confluent framing");
+    }
+
+    @Test
     void refusesMalformedBundles() {
         for (String json : List.of(
                 "",

@@ -91,6 +91,14 @@ class JsonSchemaTest {
     }
 
     @Test
+    void refusesAFileThatWasNotSavedAsUtf8() {
+        assertThatThrownBy(() -> Samples.parse(SchemaType.JSON, "{\r\n'enum':['gr\uFFFDn']}"))
+                .hasMessageContainingAll("line 2", "UTF-8");
+        Definition meant = Samples.parse(SchemaType.JSON, "{'const':'a\\uFFFD','pattern':'[ -\uFFFD]'}");
+        assertThat(Samples.check(Samples.bound(meant), "'a\uFFFD'")).isEqualTo("valid");
+    }
+
+    @Test
     void aSavedFileEqualsTheCleanOne() {
         assertThat(json("\uFEFF{\r\n 'type': 'string', // why\r\n 'title': 't'\r\n}\r\n"))
                 .isEqualTo(json("{'title':'t','type':'string'}"));

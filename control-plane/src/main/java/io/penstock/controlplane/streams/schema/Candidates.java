@@ -85,8 +85,10 @@ class Candidates {
                 work.compute(context, () -> SchemaParser.parseImported(type, source, byId, basis.imports()));
         SchemaTexts.Text text = new SchemaTexts.Text(parsed.definition(), parsed.text(), byVersion);
         List<Integer> equalIds = tenancy.runAs(caller.orgId(), _ -> texts.idsOf(account, text));
-        if (type == SchemaType.AVRO && equalIds.isEmpty() && basis.settings().mode() != Settings.Mode.IMPORT) {
-            // Only a new schema needs valid defaults. Serializers must still find an imported one.
+        if (equalIds.isEmpty()
+                && SchemaParser.hasStricterRules(type, source)
+                && basis.settings().mode() != Settings.Mode.IMPORT) {
+            // Only a new schema must pass these rules. Serializers must still find an imported one.
             work.compute(context, () -> SchemaParser.parse(type, source, byId, basis.imports()));
         }
         return new Candidate(account, name, basis, text, equalIds);

@@ -180,7 +180,11 @@ public final class CompiledBundle {
                     .check(input, new Budget(Budget.MAX_MESSAGE_STEPS));
             return Verdict.VALID;
         } catch (Mismatch e) {
-            return new Verdict.Invalid(Cause.VIOLATION, binding.schema(), entry.version, e.path(), e.getMessage());
+            boolean wrongFraming = !framed && choices.byId.containsKey(SchemaIds.ofPayload(payload, offset, length));
+            String hint =
+                    wrongFraming ? "the payload seems to have Confluent framing, but the binding's is plain; " : "";
+            return new Verdict.Invalid(
+                    Cause.VIOLATION, binding.schema(), entry.version, e.path(), hint + e.getMessage());
         } catch (Budget.Exhausted e) {
             return new Verdict.Invalid(Cause.TOO_COSTLY, binding.schema(), entry.version, "$", e.getMessage());
         }

@@ -25,11 +25,15 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Checks and normalises a schema as its author saved it. Protobuf text needs Wire on the class path. */
 public final class SchemaParser {
     private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/\n]++={0,2}");
+
+    /** What a letter of a Latin-1 file becomes when it is read as UTF-8. A range in a pattern does not match. */
+    private static final Pattern LOST_LETTER = Pattern.compile("[A-Za-z]\uFFFD|\uFFFD[A-Za-z\"]");
 
     private record Forms(String content, String text) {}
 
@@ -38,10 +42,23 @@ public final class SchemaParser {
     /** {@code known} holds the direct and indirect references by id. Throws {@link SchemaException}. */
     public static ParsedSchema parse(
             SchemaType type, String text, List<Reference> references, Map<Integer, Definition> known) {
-        return read(type, text, references, known, UnfitDefaults.REFUSE);
+        ParsedSchema parsed = read(type, text, references, known, UnfitDefaults.REFUSE);
+        String clean = clean(text);
+        Matcher lost = LOST_LETTER.matcher(clean);
+        if (type != SchemaType.PROTOBUF && lost.find()) {
+            throw SchemaException.invalid(
+                    (int) clean.substring(0, lost.end()).lines().count(),
+                    "a letter was replaced by U+FFFD; save the file as UTF-8, or write \\uFFFD if you mean that character");
+        }
+        return parsed;
     }
 
-    /** As {@link #parse}, but accepts Avro defaults that do not fit their types, as other registries do. */
+    /** Whether {@link #parse} may refuse a text that {@link #parseImported} accepts. */
+    public static boolean hasStricterRules(SchemaType type, String text) {
+        return type == SchemaType.AVRO || LOST_LETTER.matcher(text).find();
+    }
+
+    /** As {@link #parse}, but accepts lost letters and Avro defaults that do not fit, as other registries do. */
     public static ParsedSchema parseImported(
             SchemaType type, String text, List<Reference> references, Map<Integer, Definition> known) {
         return read(type, text, references, known, UnfitDefaults.IGNORE);
