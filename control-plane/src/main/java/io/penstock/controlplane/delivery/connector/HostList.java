@@ -27,7 +27,17 @@ enum HostList {
     private static final int MAX_CHARACTERS = 8_192;
     private static final int MAX_PORT = 65_535;
     private static final Pattern SEPARATORS = Pattern.compile("[\\s\\h,;\"'\\x{FEFF}]+");
-    private static final Pattern PROPERTY = Pattern.compile("(?i)bootstrap[._]servers\\s*[=:]");
+
+    /** The name of the property, variable, YAML or JSON key, or command-line option that was copied with the list. */
+    private static final Pattern SETTING = Pattern.compile("(?i)\\A[\\s\\h\\x{FEFF}]*+(?:export +|- +)?[\"']?(?:"
+            + "[\\w.-]++\\h*="
+            + "|(?:[\\w.-]*?(?:servers|brokers|hosts|addresses|ur[il]))[\"']?:(?!\\d+(?![\\w.-]))"
+            + "|--?[a-z][\\w-]* )");
+
+    /** Brackets round a whole list, as in YAML and in the logs of Kafka's clients, but not round an IPv6 address. */
+    private static final Pattern BRACKETS =
+            Pattern.compile("(?s)\\A\\s*+\\[(?![0-9A-Fa-f]*:[0-9A-Fa-f]*:)(.*)]\\s*+\\z");
+
     private static final Pattern ADDRESS = Pattern.compile(
             "(?:(?<scheme>[\\w+]+)://(?:(?<user>[^:/]*)(?::(?<password>.*))?@)?)?"
                     + "(?<host>\\w[\\w.-]{0,252}|\\[[0-9A-Fa-f:.]{2,45}])(?::(?<port>\\d{1,5}))?(?:/(?<path>[^/?#@]*))?");
@@ -102,9 +112,10 @@ enum HostList {
         String text = entries.stream().filter(Objects::nonNull).collect(Collectors.joining(","));
         check(text.length() <= MAX_CHARACTERS, "at most " + MAX_CHARACTERS + " characters");
         List<Matcher> addresses = new ArrayList<>();
-        for (String word : SEPARATORS.split(PROPERTY.matcher(text).replaceFirst(""), -1)) {
-            // Brackets and dashes are what remains of a JSON or YAML list.
-            if (!word.matches("[-\\[\\]]?")) {
+        String list = BRACKETS.matcher(SETTING.matcher(text).replaceFirst("")).replaceFirst("$1");
+        for (String word : SEPARATORS.split(list, -1)) {
+            // Brackets, dashes and backslashes are what remains of a JSON or YAML list, or of a continued line.
+            if (!word.matches("[-\\[\\]\\\\]?")) {
                 addresses.add(address(word, "address " + (addresses.size() + 1)));
             }
         }

@@ -40,10 +40,18 @@ class DraftTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                " A.test:9092 , b.test:9093,", "\uFEFFa.test\r\nb.test:9093\r\n",
-                        "SASL_SSL://a.test:9092;ssl://b.test:9093/",
-                "bootstrap.servers=a.test:9092,b.test:9093", "[\"a.test\", \"b.test:9093\", \"a.test:9092\"]",
-                        "- a.test\n- b.test:9093"
+                " A.test:9092 , b.test:9093,",
+                "\uFEFFa.test\r\nb.test:9093\r\n",
+                "SASL_SSL://a.test:9092;ssl://b.test:9093/",
+                "bootstrap.servers=a.test:9092,b.test:9093",
+                "[\"a.test\", \"b.test:9093\", \"a.test:9092\"]",
+                "- a.test\n- b.test:9093",
+                "export KAFKA_BOOTSTRAP_SERVERS=a.test,b.test:9093",
+                "spring.kafka.bootstrap-servers=a.test,\\\n  b.test:9093",
+                "\tbootstrap.servers = [a.test:9092, b.test:9093]\n",
+                "\"bootstrap.servers\": \"a.test,b.test:9093\",",
+                "KAFKA_BOOTSTRAP_SERVERS: a.test,b.test:9093",
+                "--bootstrap-server a.test,b.test:9093"
             })
     void pastedHostListsGiveTheSameHosts(String pasted) {
         assertThat(HostList.KAFKA.hosts(List.of(pasted), true)).containsExactly("a.test:9092", "b.test:9093");
@@ -62,6 +70,12 @@ class DraftTest {
             })
     void aWrongAddressIsRefusedWithoutBeingQuoted(String pasted) {
         assertRefused("rabbitmq.hosts", () -> HostList.RABBITMQ.hosts(List.of(pasted), true));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"brokers:9093, brokers:9093", "[2001:db8::1], [2001:db8::1]:9092", "[[::1]:9093], [::1]:9093"})
+    void anAddressIsNotMistakenForASettingOrAList(String pasted, String host) {
+        assertThat(HostList.KAFKA.hosts(List.of(pasted), true)).containsExactly(host);
     }
 
     @Test
