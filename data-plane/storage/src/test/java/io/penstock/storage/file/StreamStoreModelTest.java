@@ -253,7 +253,7 @@ class StreamStoreModelTest {
         int step = compressed ? 2 : 1;
         // Chunks take more calls to the disk, and tiny pages many more.
         int stretch = paged ? 3 : 1;
-        for (int crash = kind == TestingDisk.Kind.PLAIN ? 1 : step; crash < 400; crash += step * stretch * SAMPLE) {
+        for (int crash = kind == TestingDisk.Kind.PLAIN ? 1 : step; crash < 400; crash += step * stretch) {
             long at = (long) crash * Math.max(2, stretch);
             described(crash, () -> crashAndReplay(at));
         }
