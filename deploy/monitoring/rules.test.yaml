@@ -790,3 +790,65 @@ tests:
       - {series: 'penstock_archive_oldest_erase_seconds{instance="n1"}', values: 30x20}
     alert_rule_test:
       - {alertname: PenstockArchiveEraseLate, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="penstock-connectors",instance="w1"}', values: 0x20}
+    alert_rule_test:
+      - alertname: PenstockConnectorWorkerDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-connectors, instance: w1}
+            exp_annotations: {summary: "Connector worker w1 does not answer.", runbook: "docs/operations/runbooks.md#connector-workers"}
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="penstock-connectors",instance="w1"}', values: 1x18 0 0}
+    alert_rule_test:
+      - {alertname: PenstockConnectorWorkerDown, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_connectors_heartbeats_total{job="penstock-connectors",instance="w1"}', values: 7x20}
+    alert_rule_test:
+      - alertname: PenstockConnectorHeartbeatsFailing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-connectors, instance: w1}
+            exp_annotations: {summary: "Connector worker w1 has no heartbeat accepted by the control plane.", runbook: "docs/operations/runbooks.md#connector-workers"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_connectors_heartbeats_total{job="penstock-connectors",instance="w1"}', values: 0+12x20}
+    alert_rule_test:
+      - {alertname: PenstockConnectorHeartbeatsFailing, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_connectors_runner_failures_total{job="penstock-connectors",instance="w1"}', values: 0+1x20}
+    alert_rule_test:
+      - alertname: PenstockConnectorRunnersFailing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-connectors, instance: w1}
+            exp_annotations: {summary: "Connector worker w1 keeps losing runners.", runbook: "docs/operations/runbooks.md#connector-workers"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_connectors_runner_failures_total{job="penstock-connectors",instance="w1"}', values: 0x10 1x9}
+    alert_rule_test:
+      - {alertname: PenstockConnectorRunnersFailing, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_connectors_runners{job="penstock-connectors",instance="w1"}', values: 8x20}
+      - {series: 'penstock_connectors_max_runners{job="penstock-connectors",instance="w1"}', values: 8x20}
+    alert_rule_test:
+      - alertname: PenstockConnectorWorkerFull
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-connectors, instance: w1}
+            exp_annotations: {summary: "Connector worker w1 has no room for another runner.", runbook: "docs/operations/runbooks.md#connector-workers"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_connectors_runners{job="penstock-connectors",instance="w1"}', values: 7x20}
+      - {series: 'penstock_connectors_max_runners{job="penstock-connectors",instance="w1"}', values: 8x20}
+    alert_rule_test:
+      - {alertname: PenstockConnectorWorkerFull, eval_time: 20m, exp_alerts: []}

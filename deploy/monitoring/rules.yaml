@@ -363,3 +363,34 @@ groups:
         annotations:
           summary: "Node {{ $labels.instance }} has left an erased message in the archive for over an hour."
           runbook: docs/operations/runbooks.md#archive
+
+  - name: penstock-connectors
+    rules:
+      - alert: PenstockConnectorWorkerDown
+        expr: up{job="penstock-connectors"} == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Connector worker {{ $labels.instance }} does not answer."
+          runbook: docs/operations/runbooks.md#connector-workers
+      - alert: PenstockConnectorHeartbeatsFailing
+        expr: increase(penstock_connectors_heartbeats_total[2m]) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Connector worker {{ $labels.instance }} has no heartbeat accepted by the control plane."
+          runbook: docs/operations/runbooks.md#connector-workers
+      - alert: PenstockConnectorRunnersFailing
+        expr: increase(penstock_connectors_runner_failures_total[15m]) > 5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Connector worker {{ $labels.instance }} keeps losing runners."
+          runbook: docs/operations/runbooks.md#connector-workers
+      - alert: PenstockConnectorWorkerFull
+        expr: penstock_connectors_runners >= penstock_connectors_max_runners
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Connector worker {{ $labels.instance }} has no room for another runner."
+          runbook: docs/operations/runbooks.md#connector-workers

@@ -43,6 +43,11 @@ function metricsUrl(service: string): string {
   return log(service).flatMap((line) => /^Metrics are at (\S+)/.exec(line.message)?.[1] ?? [])[0] ?? '';
 }
 
+function workerMetricsUrl(): string {
+  const text = readFileSync(join(home(), 'logs', 'connectors.log'), 'utf8');
+  return `http://127.0.0.1:${/metrics are on port (\d+)/.exec(text)?.[1] ?? ''}/q/metrics`;
+}
+
 /** Stores and acknowledges some messages, leaves some waiting, and asks each service for something. */
 async function work(connection: NatsConnection): Promise<void> {
   const js = jetstream(connection);
@@ -71,6 +76,7 @@ test.beforeAll(async ({ browser }) => {
   cutOff = await startCutOffNode(join(folder, 'node'));
   await prometheus.start(join(folder, 'prometheus'), {
     'penstock-broker': nodeAddresses().map((node) => `${node.monitor}/metrics`),
+    'penstock-connectors': [workerMetricsUrl()],
     'cut-off-node': [cutOff.metrics],
     ...Object.fromEntries(SERVICES.map((service) => [`penstock-${service}`, [metricsUrl(service)]])),
   });
