@@ -39,14 +39,15 @@ final class ConnectorTask implements Runnable {
             Connector connector,
             NetworkGuard guard,
             BrokerConnections brokers,
-            LeaseConfirmations confirmations) {
+            LeaseConfirmations confirmations,
+            CpuBudget budget) {
         this.connector = connector;
         this.brokers = brokers;
         this.confirmations = confirmations;
         assignment = task.assignment();
         grant = task.grant();
         remote = new Remote(assignment.id(), assignment.definition(), grant.secrets(), guard);
-        progress = new ReportedProgress(task.last(), new Redactor(grant.secrets()), InstantSource.system());
+        progress = new ReportedProgress(task.last(), new Redactor(grant.secrets()), InstantSource.system(), budget);
     }
 
     long epoch() {

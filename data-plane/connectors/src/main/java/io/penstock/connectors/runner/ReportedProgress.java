@@ -10,12 +10,13 @@ import java.time.InstantSource;
 import java.util.Map;
 import java.util.Objects;
 
-/** Turns what a connector reports into the next heartbeat's {@link Report}. Thread-safe. */
+/** Turns what a connector reports into the next heartbeat's {@link Report}. Counting messages may pause the caller. Thread-safe. */
 final class ReportedProgress implements Progress {
     private final String id;
     private final long epoch;
     private final Redactor redactor;
     private final InstantSource clock;
+    private final CpuBudget budget;
 
     private ConnectorState state;
     private Cause cause;
@@ -27,7 +28,8 @@ final class ReportedProgress implements Progress {
     private long deadLettered;
     private Map<String, String> positions;
 
-    ReportedProgress(Report last, Redactor redactor, InstantSource clock) {
+    ReportedProgress(Report last, Redactor redactor, InstantSource clock, CpuBudget budget) {
+        this.budget = budget;
         this.redactor = redactor;
         this.clock = clock;
         id = last.id();
@@ -56,22 +58,31 @@ final class ReportedProgress implements Progress {
     }
 
     @Override
-    public synchronized void copied(long messages) {
-        if (messages > 0) {
-            copied += messages;
-            lastSuccessAt = clock.instant();
-            running();
+    public void copied(long messages) {
+        synchronized (this) {
+            if (messages > 0) {
+                copied += messages;
+                lastSuccessAt = clock.instant();
+                running();
+            }
         }
+        budget.pauseIfSpent();
     }
 
     @Override
-    public synchronized void skipped(long messages) {
-        skipped += messages;
+    public void skipped(long messages) {
+        synchronized (this) {
+            skipped += messages;
+        }
+        budget.pauseIfSpent();
     }
 
     @Override
-    public synchronized void deadLettered(long messages) {
-        deadLettered += messages;
+    public void deadLettered(long messages) {
+        synchronized (this) {
+            deadLettered += messages;
+        }
+        budget.pauseIfSpent();
     }
 
     @Override

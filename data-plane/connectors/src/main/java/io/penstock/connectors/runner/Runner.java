@@ -29,6 +29,7 @@ final class Runner {
     private final NetworkGuard guard;
     private final BrokerConnections brokers;
     private final LeaseConfirmations confirmations = new LeaseConfirmations();
+    private final CpuBudget budget = CpuBudget.ofThisProcess();
     private final Map<String, RunningTask> tasks = new HashMap<>();
     private final Map<ConnectionTest, RunningTest> tests = new HashMap<>();
 
@@ -92,7 +93,7 @@ final class Runner {
 
     private RunningTask start(Task wanted) {
         Connector connector = types.apply(wanted.assignment().definition().type());
-        ConnectorTask task = new ConnectorTask(wanted, connector, guard, brokers, confirmations);
+        ConnectorTask task = new ConnectorTask(wanted, connector, guard, brokers, confirmations, budget);
         return new RunningTask(
                 task, new SupervisedThread("connector-" + wanted.assignment().id(), task));
     }
