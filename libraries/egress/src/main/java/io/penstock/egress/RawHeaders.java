@@ -2,7 +2,8 @@ package io.penstock.egress;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Rewrites what a node sends so that the client library parses no headers: it closes its connection at a value that is not ASCII, which any
@@ -55,14 +56,25 @@ public final class RawHeaders {
         if (!hasHeaders && !control.startsWith("MSG ")) {
             return control;
         }
-        String[] fields = Arrays.stream(
-                        control.substring(0, control.length() - 2).split(" "))
-                .filter(field -> !field.isEmpty())
-                .toArray(String[]::new);
-        int last = fields.length - 1;
-        int sizes = hasHeaders ? last - 1 : last;
-        bodyLeft = Long.parseLong(fields[last]) + 2;
-        return "MSG " + fields[1] + " " + fields[2] + " " + (hasHeaders ? fields[sizes] : "0") + ":"
-                + (sizes > 3 ? fields[3] : "") + " " + fields[last] + "\r\n";
+        List<String> fields = fields(control);
+        int sizes = fields.size() - (hasHeaders ? 2 : 1);
+        bodyLeft = Long.parseLong(fields.getLast()) + 2;
+        return "MSG " + fields.get(1) + " " + fields.get(2) + " " + (hasHeaders ? fields.get(sizes) : "0") + ":"
+                + (sizes > 3 ? fields.get(3) : "") + " " + fields.getLast() + "\r\n";
+    }
+
+    private static List<String> fields(String control) {
+        List<String> fields = new ArrayList<>(6);
+        int lineEnd = control.length() - 2;
+        int start = 0;
+        while (start < lineEnd) {
+            int space = control.indexOf(' ', start);
+            int end = space < 0 ? lineEnd : space;
+            if (end > start) {
+                fields.add(control.substring(start, end));
+            }
+            start = end + 1;
+        }
+        return fields;
     }
 }
