@@ -15,6 +15,7 @@ import io.penstock.claims.Permissions;
 import io.penstock.claims.UserClaims;
 import io.penstock.claims.UserLimits;
 import io.penstock.connectorapi.ConnectorNames;
+import io.penstock.connectorapi.ConnectorType;
 import io.penstock.connectorapi.Definition;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -110,6 +111,10 @@ class ConnectorUsers {
         if (definition.type().inbound()) {
             publish.add(definition.subjectPrefix() + ".>");
             Optional.ofNullable(definition.deadLetterSubject()).ifPresent(publish::add);
+            if (definition.type() == ConnectorType.KAFKA_IN) {
+                // It finds its offsets in a restored stream.
+                publish.add("$JS.API.STREAM.MSG.GET." + definition.stream());
+            }
         } else {
             String consumer = definition.stream() + "." + ConnectorNames.consumer(connector);
             Stream.of("INFO.", "STATUS.", "MSG.NEXT.")

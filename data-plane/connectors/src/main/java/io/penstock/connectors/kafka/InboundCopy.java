@@ -80,7 +80,8 @@ final class InboundCopy {
     private void followTopic() throws InterruptedException {
         TopicMonitor.Topic latest = monitor.check();
         if (!latest.equals(topic)) {
-            saved.verify(latest.id(), writer.currentStream().identity());
+            saved.verify(latest.id());
+            requireSameStream();
             topic = latest;
             if (topic.ends().size() > cursors.size()) {
                 assignNewPartitions();
@@ -91,24 +92,31 @@ final class InboundCopy {
         }
     }
 
-    private void assignNewPartitions() {
+    private void requireSameStream() throws InterruptedException {
+        if (!writer.currentStream().identity().equals(writer.stream().identity())) {
+            throw ConnectorException.retry(Cause.STREAM, "The stream was restored or recreated.");
+        }
+    }
+
+    private void assignNewPartitions() throws InterruptedException {
         List<TopicPartition> added = topic.ends().keySet().stream()
                 .filter(partition -> !cursors.containsKey(partition))
                 .toList();
         consumer.assign(topic.ends().keySet());
         boolean onlyNew = context.definition().start() == Definition.Start.NEW
-                && saved.offset(0).isEmpty();
-        Map<TopicPartition, Long> starts = onlyNew ? offsetsSinceCreation(added) : consumer.beginningOffsets(added);
+                && (saved.offset(0).isEmpty()
+                        || saved.belongToAnotherStream(writer.stream().identity()));
+        StartOffsets offsets = new StartOffsets(context, writer, saved, topic.id());
+        Map<TopicPartition, Long> starts =
+                offsets.choose(onlyNew ? offsetsSinceCreation(added) : consumer.beginningOffsets(added));
+        saved.adoptStream(writer.stream().identity());
         for (TopicPartition partition : added) {
-            long start = saved.offset(partition.partition()).orElse(starts.get(partition));
+            long start = starts.get(partition);
             // The time tells two resets apart when a restored database counts them again.
             String producer = context.id() + "/" + context.resets() + "@"
                     + context.since().toEpochMilli() + "/" + topic.id() + "/" + partition.partition();
             consumer.seek(partition, start);
-            cursors.put(
-                    partition,
-                    new PartitionCursor(
-                            context.definition().subjectPrefix() + "." + partition.partition(), producer, start));
+            cursors.put(partition, new PartitionCursor(offsets.subject(partition), producer, start));
         }
     }
 
@@ -130,8 +138,9 @@ final class InboundCopy {
         for (TopicPartition partition : records.partitions()) {
             PartitionCursor cursor = cursors.get(partition);
             for (ConsumerRecord<byte[], byte[]> record : records.records(partition)) {
-                InboundMessage message = RecordMapping.toMessage(cursor.subject(), record);
-                if (writer.isLoop(message)) {
+                InboundMessage message = RecordMapping.toMessage(cursor.subject(), topic.id(), record);
+                if (writer.isLoop(message)
+                        || saved.formerStream().filter(message::hasVisited).isPresent()) {
                     context.progress().skipped(1);
                 } else {
                     unsent.add(cursor.add(record.offset(), message));
@@ -142,12 +151,16 @@ final class InboundCopy {
                 .forEach((partition, next) -> cursors.get(partition).fetchedUpTo(next.offset()));
     }
 
-    private boolean publish() {
+    private boolean publish() throws InterruptedException {
         int before = inFlight;
         while (!unsent.isEmpty()
                 && inFlight < window
                 && writer.hasRoom(unsent.getFirst().message())) {
             Pending next = unsent.removeFirst();
+            if (next.required() == 0) {
+                // A stream that was restored meanwhile refuses the other records, but would store this one after a gap.
+                requireSameStream();
+            }
             writer.publish(next.numbered(), next);
             inFlight++;
         }
@@ -168,7 +181,10 @@ final class InboundCopy {
                 continue;
             }
             switch (outcome) {
-                case Outcome.Stored<Pending> _ -> window++;
+                case Outcome.Stored<Pending> _ -> {
+                    outcome.token().markStored();
+                    window++;
+                }
                 case Outcome.Rejected<Pending>(Pending pending, InboundMessage message, String reason) -> {
                     writer.reject(message, reason + " (offset " + pending.offset() + ")");
                     context.progress().running();

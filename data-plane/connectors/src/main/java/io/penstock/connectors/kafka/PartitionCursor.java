@@ -13,15 +13,26 @@ final class PartitionCursor {
     private long fetched;
     private long lastNumber;
 
+    /** The number of the last record that the stream confirmed in this run, or 0. */
+    private long lastStored;
+
     /**
      * A fetched record that is not settled.
      *
      * @param previous the number of the partition's record before it
      */
     record Pending(PartitionCursor cursor, long offset, long previous, InboundMessage message) {
-        /** Adds the producer headers. A settled predecessor is not named, because it may have become a dead letter. */
         InboundMessage numbered() {
-            return message.producer(cursor.producer, offset + 1, previous > cursor.settled ? previous : 0);
+            return message.producer(cursor.producer, offset + 1, required());
+        }
+
+        /** The number that the stream must have first, or 0. A settled predecessor may have become a dead letter. */
+        long required() {
+            return previous > cursor.settled ? previous : cursor.lastStored;
+        }
+
+        void markStored() {
+            cursor.lastStored = offset + 1;
         }
 
         void settle() {

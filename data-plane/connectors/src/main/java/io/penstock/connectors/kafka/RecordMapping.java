@@ -5,27 +5,38 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.penstock.connectorapi.Cause;
 import io.penstock.connectorapi.Definition;
 import io.penstock.connectors.spi.ConnectorException;
+import io.penstock.connectors.stream.Header;
 import io.penstock.connectors.stream.InboundMessage;
 import io.penstock.connectors.stream.OutboundMessage;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.TopicPartition;
 
 /** Converts between Kafka records and stream messages. */
 final class RecordMapping {
+    private static final String TOPIC = "Penstock-Kafka-Topic";
+    private static final String TOPIC_ID = "Penstock-Kafka-Topic-Id";
+    private static final String PARTITION = "Penstock-Kafka-Partition";
+    private static final String OFFSET = "Penstock-Kafka-Offset";
     private static final String KEY = "Penstock-Kafka-Key";
     private static final String TOMBSTONE = "Penstock-Kafka-Tombstone";
 
     private RecordMapping() {}
 
-    static InboundMessage toMessage(String subject, ConsumerRecord<byte[], byte[]> record) {
+    static InboundMessage toMessage(String subject, String topicId, ConsumerRecord<byte[], byte[]> record) {
         InboundMessage message = new InboundMessage(subject, record.value())
-                .set("Penstock-Kafka-Topic", record.topic())
-                .set("Penstock-Kafka-Partition", Integer.toString(record.partition()))
-                .set("Penstock-Kafka-Offset", Long.toString(record.offset()))
+                .set(TOPIC, record.topic())
+                .set(TOPIC_ID, topicId)
+                .set(PARTITION, Integer.toString(record.partition()))
+                .set(OFFSET, Long.toString(record.offset()))
                 .set("Penstock-Kafka-Timestamp", Long.toString(record.timestamp()));
         if (record.key() != null) {
             message.set(KEY, Base64.getEncoder().encodeToString(record.key()));
@@ -35,6 +46,17 @@ final class RecordMapping {
         }
         record.headers().forEach(header -> message.copy(header.key(), header.value()));
         return message;
+    }
+
+    /** The offset after a stored message's, if the message came from this partition. */
+    static Optional<Long> nextOffset(List<Header> headers, String topicId, TopicPartition partition) {
+        Map<String, String> values = new HashMap<>();
+        headers.forEach(header -> values.putIfAbsent(header.name(), header.text()));
+        boolean matches = topicId.equals(values.get(TOPIC_ID))
+                && partition.topic().equals(values.get(TOPIC))
+                && Integer.toString(partition.partition()).equals(values.get(PARTITION))
+                && values.getOrDefault(OFFSET, "").matches("[0-9]{1,18}");
+        return matches ? Optional.of(Long.parseLong(values.get(OFFSET)) + 1) : Optional.empty();
     }
 
     /** The function throws {@link InvalidRecordException} for a message whose key cannot be read. */

@@ -12,6 +12,7 @@ import org.apache.kafka.common.TopicPartition;
 final class SavedOffsets {
     private static final String TOPIC = "topic_id";
     private static final String STREAM = "stream";
+    private static final String FORMER_STREAM = "former_stream";
     private static final String LOST = "lost";
 
     private final Progress progress;
@@ -22,17 +23,30 @@ final class SavedOffsets {
         this.positions = new HashMap<>(progress.positions());
     }
 
-    /** Throws unless the offsets hold for this topic and stream. The first call adopts them. */
-    void verify(String topicId, String streamIdentity) {
+    /** Throws unless the offsets hold for this topic. The first call adopts it. */
+    void verify(String topicId) {
         if (!positions.computeIfAbsent(TOPIC, _ -> topicId).equals(topicId)) {
             throw stall("The saved offsets belong to another topic, or to an earlier one of this name.");
-        }
-        if (!positions.computeIfAbsent(STREAM, _ -> streamIdentity).equals(streamIdentity)) {
-            throw stall("The saved offsets belong to another stream, or to an earlier one of this name.");
         }
         if (positions.containsKey(LOST)) {
             throw lostOffset();
         }
+    }
+
+    boolean belongToAnotherStream(String identity) {
+        return !positions.getOrDefault(STREAM, identity).equals(identity);
+    }
+
+    void adoptStream(String identity) {
+        if (belongToAnotherStream(identity)) {
+            positions.put(FORMER_STREAM, positions.get(STREAM));
+        }
+        positions.put(STREAM, identity);
+    }
+
+    /** The stream's identity before its last restore. */
+    Optional<String> formerStream() {
+        return Optional.ofNullable(positions.get(FORMER_STREAM));
     }
 
     /** Remembers the loss, because a truncated partition may grow past the offset again and hide it. */

@@ -1,6 +1,10 @@
 package io.penstock.connectors.stream;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * A message header. Names may repeat.
@@ -49,6 +53,23 @@ public record Header(String name, byte[] value) {
     public String escape() {
         String escapedName = PercentEncoding.encode(name.getBytes(UTF_8), "=,");
         return value == null ? escapedName : escapedName + "=" + PercentEncoding.encode(value, ",");
+    }
+
+    /** @param headerBlock one character for each byte */
+    static List<Header> parse(String headerBlock) {
+        if (headerBlock.isEmpty()) {
+            return List.of();
+        }
+        List<Header> headers = new ArrayList<>();
+        headerBlock.lines().skip(1).forEach(line -> {
+            int colon = line.indexOf(':');
+            if (colon > 0) {
+                headers.add(new Header(
+                        new String(line.substring(0, colon).getBytes(ISO_8859_1), UTF_8),
+                        line.substring(colon + 1).strip().getBytes(ISO_8859_1)));
+            }
+        });
+        return headers;
     }
 
     static Header unescape(String escaped) {

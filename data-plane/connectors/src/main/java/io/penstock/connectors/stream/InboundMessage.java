@@ -8,7 +8,7 @@ import io.penstock.protocol.jetstream.ProducerHeaders;
 public final class InboundMessage {
     private final String subject;
     private final byte[] payload;
-    private final StringBuilder headers = new StringBuilder(256);
+    private final StringBuilder headers = new StringBuilder(320);
 
     /** Header lines for de-duplication, which a dead letter does not get. */
     private String deduplication = "";
@@ -69,7 +69,7 @@ public final class InboundMessage {
         return payload;
     }
 
-    boolean hasVisited(String streamIdentity) {
+    public boolean hasVisited(String streamIdentity) {
         return via.contains(streamIdentity);
     }
 

@@ -71,7 +71,7 @@ public final class OutboundMessage {
 
     /** The first stored value of a header, or null. Escaped headers are not searched, so an external system cannot forge ours. */
     public byte[] header(String name) {
-        for (Header header : storedHeaders()) {
+        for (Header header : Header.parse(headerBlock)) {
             if (header.name().equals(name)) {
                 return header.value();
             }
@@ -83,7 +83,7 @@ public final class OutboundMessage {
     public List<Header> headers() {
         List<Header> headers = new ArrayList<>();
         StringBuilder via = new StringBuilder();
-        for (Header stored : storedHeaders()) {
+        for (Header stored : Header.parse(headerBlock)) {
             Header header = stored.name().equals(Header.ESCAPED) ? Header.unescape(stored.text()) : stored;
             switch (header.name()) {
                 case Header.ID, Header.SUBJECT -> {}
@@ -119,21 +119,5 @@ public final class OutboundMessage {
 
     long remaining() {
         return remaining;
-    }
-
-    private List<Header> storedHeaders() {
-        if (headerBlock.isEmpty()) {
-            return List.of();
-        }
-        List<Header> headers = new ArrayList<>();
-        headerBlock.lines().skip(1).forEach(line -> {
-            int colon = line.indexOf(':');
-            if (colon > 0) {
-                headers.add(new Header(
-                        new String(line.substring(0, colon).getBytes(ISO_8859_1), UTF_8),
-                        line.substring(colon + 1).strip().getBytes(ISO_8859_1)));
-            }
-        });
-        return headers;
     }
 }

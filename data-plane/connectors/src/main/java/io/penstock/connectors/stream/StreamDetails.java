@@ -13,9 +13,11 @@ import java.util.UUID;
  * What a connector knows about its stream.
  *
  * @param identity differs for a later stream of the same name
+ * @param stored how many messages it has ever stored
+ * @param held how many it still has
  * @param successor the promoted mirror that has replaced it, or null
  */
-public record StreamDetails(String name, String identity, boolean onDisk, String successor) {
+public record StreamDetails(String name, String identity, boolean onDisk, long stored, long held, String successor) {
     static StreamDetails fetch(BrokerClient broker, String name) throws InterruptedException {
         return of(name, broker.call("STREAM.INFO." + name, ""));
     }
@@ -27,6 +29,8 @@ public record StreamDetails(String name, String identity, boolean onDisk, String
                 name,
                 HexFormat.of().toHexDigits(digest.getLeastSignificantBits()),
                 info.at("/config/storage").asText().equals("file"),
+                info.at("/state/last_seq").asLong(),
+                info.at("/state/messages").asLong(),
                 info.at("/superseded_by/stream").textValue());
     }
 

@@ -1,8 +1,11 @@
 package io.penstock.connectors.stream;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nats.client.Message;
 import io.penstock.connectorapi.Cause;
+import io.penstock.connectorapi.ConnectorJson;
 import io.penstock.connectorapi.Definition;
 import io.penstock.connectors.spi.ConnectorContext;
 import io.penstock.connectors.spi.ConnectorException;
@@ -10,8 +13,11 @@ import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.OwnError;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -35,6 +41,9 @@ public final class StreamWriter<T> implements AutoCloseable {
     private long windowBytes;
     private long nextId;
     private long lastActivity;
+
+    /** The last parsed answer for a newly stored message. Most answers differ from it only in the sequence. */
+    private byte[] usualAnswer;
 
     private static final class Publish<T> {
         final InboundMessage message;
@@ -71,6 +80,21 @@ public final class StreamWriter<T> implements AutoCloseable {
     /** Asks the broker about the stream that has the name now. */
     public StreamDetails currentStream() throws InterruptedException {
         return StreamDetails.fetch(broker, stream.name());
+    }
+
+    /** The headers of the subject's last message, if the stream has one. */
+    public Optional<List<Header>> lastHeaders(String subject) throws InterruptedException {
+        JsonNode answer = broker.tryCall(
+                "STREAM.MSG.GET." + stream.name(),
+                ConnectorJson.MAPPER
+                        .createObjectNode()
+                        .put("last_by_subj", subject)
+                        .toString());
+        if (answer.at("/error/err_code").asInt() == JsError.NO_MESSAGE_FOUND.code()) {
+            return Optional.empty();
+        }
+        String encoded = BrokerClient.requireSuccess(answer).at("/message/hdrs").asText();
+        return Optional.of(Header.parse(new String(Base64.getDecoder().decode(encoded), ISO_8859_1)));
     }
 
     /** Whether the message came from this stream, so that storing it would close a loop. */
@@ -180,6 +204,12 @@ public final class StreamWriter<T> implements AutoCloseable {
 
     /** Ignores replies that are not a stream's, because a core subscriber may answer too. */
     private void recordAnswer(Publish<T> publish, Message reply) {
+        byte[] body = reply.getData();
+        if (usualAnswer != null
+                && Arrays.equals(body, 0, sequenceStart(body), usualAnswer, 0, sequenceStart(usualAnswer))) {
+            publish.outcome = new Outcome.Stored<>(publish.token, false);
+            return;
+        }
         JsonNode answer = BrokerClient.json(reply);
         JsonNode error = answer.path("error");
         int code = error.path("err_code").asInt();
@@ -191,6 +221,7 @@ public final class StreamWriter<T> implements AutoCloseable {
         } else if (error.isMissingNode() && answer.path("stream").asText().equals(stream.name())) {
             publish.outcome =
                     new Outcome.Stored<>(publish.token, answer.path("duplicate").asBoolean());
+            usualAnswer = answer.has("duplicate") ? usualAnswer : body;
         } else if (code == OwnError.PRODUCER_OUT_OF_ORDER.code()) {
             publish.outcome = new Outcome.OutOfOrder<>(publish.token, publish.message);
         } else if (PERMANENT_ERRORS.contains(code)) {
@@ -199,6 +230,15 @@ public final class StreamWriter<T> implements AutoCloseable {
         } else if (error.has("code")) {
             publish.failure = BrokerClient.refusal(error);
         }
+    }
+
+    /** The index of the digits before an answer's closing brace. */
+    private static int sequenceStart(byte[] answer) {
+        int at = Math.max(0, answer.length - 1);
+        while (at > 0 && answer[at - 1] >= '0' && answer[at - 1] <= '9') {
+            at--;
+        }
+        return at;
     }
 
     private ConnectorException abandonWindow(ConnectorException failure) {

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -21,6 +22,8 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class KafkaInTest extends KafkaFixture {
     private static final String TOO_LARGE = "x".repeat(2_000);
@@ -33,10 +36,66 @@ class KafkaInTest extends KafkaFixture {
         for (Run run : three) {
             run.finish();
         }
-        stream.progress.savePositions(Map.of());
+        stream.progress.savePositions(Map.of("0", "0"));
         topic.send(0, numbers(300, 310));
         runIn();
         assertThat(stored(310)).isEqualTo(numbers(0, 310));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void continuesFromAStreamThatIsRestoredWhileItRuns(boolean justStarted) throws Exception {
+        topic.send(0, numbers(0, 10));
+        Run run = runIn();
+        stored(10);
+        Callable<?> restore = stream.snapshot();
+        topic.send(0, numbers(10, 20));
+        topic.send(1, numbers(20, 30));
+        await(() -> stream.progress.copied.get() == 30);
+        if (justStarted) {
+            run.finish();
+            stream.progress.everRunning = false;
+            run = runIn();
+            await(() -> stream.progress.everRunning);
+        }
+        restore.call();
+        topic.send(0, numbers(30, 40));
+        assertThat(run.failure().category()).isEqualTo(Cause.STREAM);
+        runIn();
+        assertThat(stored(40)).containsExactlyInAnyOrderElementsOf(numbers(0, 40));
+    }
+
+    @Test
+    void stallsIfARestoredStreamHasRemovedAPartitionAndANewConnectorCopiesOnlyThatAgain() throws Exception {
+        topic.send(0, List.of("kept"));
+        topic.send(1, List.of("removed"));
+        Run first = runIn();
+        await(() -> stream.progress.copied.get() == 2);
+        first.finish();
+        stream.call("STREAM.PURGE." + stream.name, "{'filter':'" + stream.name + ".1'}");
+        stream.snapshot().call();
+        assertThat(runIn().failure())
+                .hasMessageContaining(stream.name + ".1")
+                .returns(Cause.POSITION_LOST, ConnectorException::category);
+
+        stream.progress.savePositions(Map.of());
+        run(new KafkaIn(), 0, Instant.EPOCH.plusSeconds(1));
+        await(() -> stream.progress.copied.get() > 2 && stream.progress.lag == 0);
+        assertThat(stream.count(stream.name)).isEqualTo(2);
+    }
+
+    @Test
+    void aNewConnectorIgnoresTheOffsetsOfAnEarlierTopicOfTheSameName() throws Exception {
+        stream.publish(
+                "0",
+                "earlier",
+                "Penstock-Kafka-Topic: " + topic.name,
+                "Penstock-Kafka-Topic-Id: other",
+                "Penstock-Kafka-Partition: 0",
+                "Penstock-Kafka-Offset: 0");
+        topic.send(0, numbers(0, 2));
+        runIn();
+        assertThat(stored(3)).containsExactly("earlier", "0", "1");
     }
 
     @Test
@@ -112,7 +171,7 @@ class KafkaInTest extends KafkaFixture {
         assertThat(stream.progress.positions()).containsEntry("0", "20");
         assertThat(stream.progress.lag).isEqualTo(23);
 
-        stream.progress.savePositions(Map.of());
+        stream.progress.savePositions(Map.of("0", "0"));
         stream.onError = Definition.OnError.DEAD_LETTER;
         runIn();
         assertThat(stored(40)).isEqualTo(numbers(0, 40));
@@ -183,7 +242,7 @@ class KafkaInTest extends KafkaFixture {
 
         stream.call("STREAM.DELETE." + stream.name, "");
         stream.call("STREAM.CREATE." + stream.name, "{'name':'" + stream.name + "'}");
-        assertThat(runIn().failure()).hasMessageContaining("another stream");
+        assertThat(runIn().failure()).hasMessageContaining("restored or recreated");
 
         topic.admin.deleteTopics(List.of(topic.name)).all().get();
         topic.create(3, Map.of());

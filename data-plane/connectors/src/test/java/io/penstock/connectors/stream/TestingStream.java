@@ -3,13 +3,17 @@ package io.penstock.connectors.stream;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.nats.client.Connection;
 import io.nats.client.ErrorListener;
+import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.nats.client.Subscription;
 import io.nats.client.api.MessageInfo;
 import io.penstock.connectorapi.Cause;
 import io.penstock.connectorapi.ConnectorConsumer;
+import io.penstock.connectorapi.ConnectorJson;
 import io.penstock.connectorapi.ConnectorNames;
 import io.penstock.connectorapi.ConnectorSecrets;
 import io.penstock.connectorapi.ConnectorType;
@@ -177,6 +181,33 @@ public final class TestingStream implements AutoCloseable {
 
     public long count(String stream) throws InterruptedException {
         return call("STREAM.INFO." + stream, "").at("/state/messages").asLong();
+    }
+
+    /** Takes a snapshot, and returns an action that replaces the stream with it. */
+    public Callable<JsonNode> snapshot() throws InterruptedException {
+        Subscription inbox = plain.subscribe(plain.createInbox());
+        Duration wait = Duration.ofMinutes(1);
+        byte[] request = ("{\"deliver_subject\":\"" + inbox.getSubject() + "\"}").getBytes(UTF_8);
+        byte[] description =
+                plain.request("$JS.API.STREAM.SNAPSHOT." + name, request, wait).getData();
+        List<byte[]> chunks = new ArrayList<>();
+        for (Message chunk = inbox.nextMessage(wait); chunk.getData().length > 0; chunk = inbox.nextMessage(wait)) {
+            chunks.add(chunk.getData());
+            Optional.ofNullable(chunk.getReplyTo()).ifPresent(reply -> plain.publish(reply, null));
+        }
+        return () -> {
+            call("STREAM.DELETE." + name, "");
+            String body = ConnectorJson.MAPPER
+                    .readValue(description, ObjectNode.class)
+                    .retain("config", "state")
+                    .toString();
+            String subject =
+                    call("STREAM.RESTORE." + name, body).path("deliver_subject").asText();
+            for (byte[] chunk : chunks) {
+                api.request(subject, null, chunk);
+            }
+            return BrokerClient.requireSuccess(BrokerClient.json(api.request(subject, null, new byte[0])));
+        };
     }
 
     public String consumerPath() {
