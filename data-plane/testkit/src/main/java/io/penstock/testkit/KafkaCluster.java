@@ -23,8 +23,15 @@ public final class KafkaCluster implements AutoCloseable {
             "-XX:+ExplicitGCInvokesConcurrent",
             "-XX:MaxInlineLevel=15");
 
-    private static final List<String> SMALL_FLAGS =
-            List.of("-Xms192m", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=128m");
+    private static final List<String> SMALL_FLAGS = List.of(
+            "-Xms192m",
+            "-Xmx512m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:C1MaxInlineSize=10",
+            "-XX:MetaspaceSize=128m",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote");
 
     private static final String SMALL_SETTINGS = """
             log.cleaner.dedupe.buffer.size=4194304

@@ -27,11 +27,18 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ResourceAccessMode;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.api.parallel.ResourceLockTarget;
 
 /** Gives each test a stream, a topic of two partitions, and connector settings that it may change. */
 @Tag("connectors")
 @ExtendWith(TestingServers.Shared.class)
+@ResourceLock(value = KafkaFixture.SERVERS, mode = ResourceAccessMode.READ, target = ResourceLockTarget.CHILDREN)
 abstract class KafkaFixture {
+    /** A test that kills a shared server takes this lock for writing. */
+    static final String SERVERS = "Kafka and its broker";
+
     static final int MAX_RECORD_BYTES = 20_000;
 
     TestingServers servers;

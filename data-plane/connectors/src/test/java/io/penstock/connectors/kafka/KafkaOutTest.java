@@ -19,12 +19,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.producer.Producer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class KafkaOutTest extends KafkaFixture {
     private final CompletableFuture<Void> reached = new CompletableFuture<>();
     private final CompletableFuture<Void> thawed = new CompletableFuture<>();
@@ -144,6 +149,8 @@ class KafkaOutTest extends KafkaFixture {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE)
+    @ResourceLock(SERVERS)
     void aReceiptDoesNotCoverLaterMessagesWithTheSameSequences() throws Exception {
         stream.call("STREAM.DELETE." + stream.name, "");
         stream.call(
@@ -174,6 +181,8 @@ class KafkaOutTest extends KafkaFixture {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE)
+    @ResourceLock(SERVERS)
     void bothDirectionsReportADeadKafkaAndLoseNothingWhenItAndTheBrokerReturn() throws Exception {
         try (TestingStream copy = new TestingStream(servers.broker)) {
             Remote out = remote(ConnectorType.KAFKA_OUT);
@@ -189,24 +198,30 @@ class KafkaOutTest extends KafkaFixture {
                     out.definition().kafka(),
                     null,
                     null);
+            String padding = " ".repeat(10 << 10);
             publish(numbers(0, 10));
             stream.run(new KafkaOut(), out);
             copy.run(new KafkaIn(), new Remote(copy.name, in, out.secrets(), out.guard()));
             await(() -> copy.count(copy.name) == 10);
             servers.kafka.kill();
             try {
-                publish(numbers(10, 1_200));
+                publish(numbers(10, 1_200).stream()
+                        .map(number -> number + padding)
+                        .toList());
                 stream.awaitFailure(Cause.UNREACHABLE);
                 copy.awaitFailure(Cause.UNREACHABLE);
                 assertThat(stream.consumer("ack_floor/stream_seq")).isLessThanOrEqualTo(10);
+                assertThat((stream.consumer("delivered/stream_seq") - 10) * padding.length())
+                        .as("bytes taken from a backlog of 11 MiB")
+                        .isLessThanOrEqualTo(8 << 20);
 
                 servers.broker.kill();
                 servers.broker.start();
             } finally {
                 servers.kafka.restart();
             }
-            assertThat(written("%s")).isEqualTo(numbers(0, 1_200));
-            assertThat(copy.message(copy.name, 1_200).getData()).asString(UTF_8).isEqualTo("1199");
+            assertThat(written("%s")).map(String::strip).isEqualTo(numbers(0, 1_200));
+            assertThat(copy.message(copy.name, 1_200).getData()).asString(UTF_8).isEqualTo("1199" + padding);
         }
     }
 }
