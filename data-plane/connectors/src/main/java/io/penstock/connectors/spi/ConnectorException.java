@@ -68,7 +68,11 @@ public final class ConnectorException extends RuntimeException {
                     return retry(Cause.UNREACHABLE, "The server closed the connection.")
                             .causedBy(failure);
                 }
-                case SocketException _, SocketTimeoutException _, TimeoutException _ -> {
+                case TimeoutException _ -> {
+                    return retry(Cause.UNREACHABLE, "The server did not answer in time.")
+                            .causedBy(failure);
+                }
+                case SocketException _, SocketTimeoutException _ -> {
                     return retry(Cause.UNREACHABLE, "The connection failed: " + detail)
                             .causedBy(failure);
                 }

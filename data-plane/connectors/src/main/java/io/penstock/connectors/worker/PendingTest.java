@@ -16,6 +16,7 @@ final class PendingTest {
     private final Instant deadline;
 
     private boolean started;
+    private boolean ranLongEnough;
     private TestResult result;
 
     PendingTest(TestRequest request, CompletableFuture<Grant> grant, Instant now) {
@@ -37,6 +38,11 @@ final class PendingTest {
         return new RunnerProtocol.ConnectionTest(request, grant.resultNow().secrets());
     }
 
+    /** A time-out is the destination's fault only if the runner had at least half of the time. */
+    void runnerIsUp(Instant now) {
+        ranLongEnough |= now.isBefore(deadline.minus(TestRequest.MAX_DURATION.dividedBy(2)));
+    }
+
     /** Keeps the first result that belongs to this test. */
     void offer(TestResult candidate) {
         if (result == null
@@ -53,12 +59,12 @@ final class PendingTest {
     Optional<TestResult> result(Instant now) {
         if (grant.isCompletedExceptionally()) {
             fail(Cause.INTERNAL, "The worker cannot get the connector's secrets from the service. Try again.");
-        } else if (!now.isBefore(deadline) && started) {
+        } else if (!now.isBefore(deadline) && ranLongEnough) {
             fail(
                     Cause.UNREACHABLE,
                     "The destination did not answer within " + TestRequest.MAX_DURATION.toSeconds() + " s.");
         } else if (!now.isBefore(deadline)) {
-            fail(Cause.INTERNAL, "The worker had no free runner for the test. Try again.");
+            fail(Cause.INTERNAL, "The worker was too busy to finish the test. Try again.");
         }
         return Optional.ofNullable(result);
     }

@@ -25,6 +25,9 @@ final class RunnerSupervisor {
     /** Counted in ticks, so that a worker that was itself frozen does not kill healthy runners. */
     static final long MAX_SILENT_TICKS = Heartbeat.LEASE.dividedBy(Worker.TICK);
 
+    /** JVMs that start together on a busy worker are slow, and killing them would only repeat their work. */
+    static final long MAX_START_TICKS = Duration.ofMinutes(5).dividedBy(Worker.TICK);
+
     static final Duration MAX_STOP_TIME = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(RunnerSupervisor.class);
@@ -147,20 +150,27 @@ final class RunnerSupervisor {
             // A runner can report only on its own connectors.
             Optional.ofNullable(leases.get(report.id())).ifPresent(lease -> lease.update(report));
         }
+        if (statusNumber > 0) {
+            tests.keySet().forEach(test -> test.runnerIsUp(now));
+        }
         tests.keySet().forEach(test -> status.testResults().forEach(test::offer));
         if (exitCode.isEmpty()) {
-            if (state == State.STOPPING ? !now.isBefore(killAt) : silentTicks >= MAX_SILENT_TICKS) {
+            if (state == State.STOPPING ? !now.isBefore(killAt) : isUnresponsive()) {
                 process.kill();
             }
         } else if (state == State.STOPPING) {
             state = State.ENDED;
             tests.keySet().forEach(test -> test.fail(Cause.INTERNAL, "The test was interrupted. Try again."));
-        } else if (silentTicks >= MAX_SILENT_TICKS) {
+        } else if (isUnresponsive()) {
             crashed("stopped responding", now);
         } else {
             int code = exitCode.getAsInt();
             crashed(code == ChildJvm.OUT_OF_MEMORY ? "ran out of memory" : "ended with exit code " + code, now);
         }
+    }
+
+    private boolean isUnresponsive() {
+        return silentTicks >= (statusNumber == 0 ? MAX_START_TICKS : MAX_SILENT_TICKS);
     }
 
     private void crashed(String how, Instant now) {

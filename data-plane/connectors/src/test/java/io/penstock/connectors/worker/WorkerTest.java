@@ -47,6 +47,7 @@ class WorkerTest {
 
     private Instant now = Instant.EPOCH;
     private boolean servicesDown;
+    private boolean runnersStartFrozen;
     private int grants;
 
     @Test
@@ -91,6 +92,21 @@ class WorkerTest {
         pass(3);
         assertThat(runners).hasSize(2);
         assertThat(live()).containsExactly(List.of("c"));
+    }
+
+    @Test
+    void waitsLongerForARunnerThatIsStartingAndDoesNotBlameTheDestination() {
+        runnersStartFrozen = true;
+        assign("c", "a", 1);
+        tests.add(new TestRequest("c", "a", 1, DEFINITION));
+        pass(290);
+        assertThat(runners).hasSize(1);
+        assertThat(heartbeats)
+                .flatMap(Heartbeat::testResults)
+                .extracting(TestResult::cause)
+                .containsExactly(Cause.INTERNAL);
+        pass(20);
+        assertThat(runners).hasSize(2);
     }
 
     @Test
@@ -234,12 +250,12 @@ class WorkerTest {
         }
     }
 
-    private static final class TestingRunner implements RunnerProcess {
+    private final class TestingRunner implements RunnerProcess {
         Command command;
         List<Report> reports = List.of();
         List<TestResult> results = List.of();
         OptionalInt exit = OptionalInt.empty();
-        boolean frozen;
+        boolean frozen = runnersStartFrozen;
         long number;
 
         @Override
