@@ -99,6 +99,30 @@ class JsonSchemaTest {
     }
 
     @Test
+    void aPropertyGetsTheSameVerdictAsTheValueAlone() {
+        List<String> rules = List.of(
+                "'title':'t'",
+                "'minimum':2,'maximum':3",
+                "'minimum':2.5",
+                "'maximum':-1e30",
+                "'minLength':2,'maxLength':4",
+                "'const':2");
+        for (String type : List.of("'string'", "'integer'", "'number'", "'boolean'", "['null']")) {
+            for (String rule : rules) {
+                String schema = "{'type':" + type + "," + rule + "}";
+                CompiledBundle alone = bound(json(schema));
+                CompiledBundle nested = bound(json("{'properties':{'a':" + schema + "}}"));
+                for (String value :
+                        "null true 1 2 2.5 3 4 1e64 '2' '😀' '😀😀😀' 'abcd' 'abcde' [] {}".split(" ", -1)) {
+                    assertThat(check(nested, "{'a':" + value + "}").replace("$.a", "$"))
+                            .as("%s under %s", value, schema)
+                            .isEqualTo(check(alone, value));
+                }
+            }
+        }
+    }
+
+    @Test
     void aSavedFileEqualsTheCleanOne() {
         assertThat(json("\uFEFF{\r\n 'type': 'string', // why\r\n 'title': 't'\r\n}\r\n"))
                 .isEqualTo(json("{'title':'t','type':'string'}"));

@@ -15,6 +15,7 @@ import com.networknt.schema.keyword.AnnotationKeyword;
 import com.networknt.schema.keyword.Keyword;
 import com.networknt.schema.keyword.KeywordValidator;
 import com.networknt.schema.keyword.NonValidationKeyword;
+import com.networknt.schema.keyword.PropertiesValidator;
 import com.networknt.schema.keyword.RefValidator;
 import com.networknt.schema.resource.InputStreamSource;
 import com.networknt.schema.resource.SchemaLoader;
@@ -218,6 +219,8 @@ public final class JsonCompiler {
                     : standard.newValidator(at, overflows ? new IntNode(Integer.MAX_VALUE) : argument, parent, context);
             if (validator instanceof RefValidator ref) {
                 unresolved.add(ref);
+            } else if (validator instanceof PropertiesValidator properties) {
+                validator = new PropertiesKeyword(properties, () -> collectsAnnotations);
             }
             return standard instanceof NonValidationKeyword
                     ? null
