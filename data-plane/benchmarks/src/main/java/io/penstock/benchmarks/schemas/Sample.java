@@ -50,11 +50,20 @@ public final class Sample {
                         "{'items':{'pattern':'^(a*a*){20}$'}}",
                         "[" + join(2_000, "'" + "a".repeat(100) + "'") + "]"),
                 json("tokens", "{'items':{'type':'number'}}", "[" + join(99_000, "%d.5") + "]"),
+                json("colliding-keys", "{}", collidingKeys()),
                 new Sample(
                         "avro-items",
                         SchemaType.AVRO,
                         "{'type':'array','items':'null'}",
                         new ByteWriter(8).varint(1 << 30).u8(0).toBytes()));
+    }
+
+    /** Returns an object of nearly 1 MiB whose keys have one hash code, as "Aa" and "BB" do. */
+    private static String collidingKeys() {
+        return IntStream.range(0, 27_000)
+                .mapToObj(i ->
+                        Integer.toBinaryString((1 << 15) + i).replace("0", "Aa").replace("1", "BB"))
+                .collect(Collectors.joining("':0,'", "{'", "':0}"));
     }
 
     /** A schema that is costly to compile. */
