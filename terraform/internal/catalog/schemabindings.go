@@ -36,6 +36,7 @@ var SchemaBindings = &engine.Kind{
 	CreateSchema: "SchemaBindingsInput", PatchSchema: "SchemaBindingsInput", ObjectSchema: "SchemaBindings",
 	Example:  "such as acme/prod/orders/ORDERS",
 	Validate: validateBindings,
+	Plan:     planBindings,
 	Fetch:    fetchBindings,
 	Create:   createBindings,
 	Change: func(ctx context.Context, env *engine.Env, _ *engine.Kind, _, plan kind.Values, _ api.Object, etag string) (*api.Answer, error) {
@@ -51,6 +52,7 @@ var SchemaBindings = &engine.Kind{
 		{Name: "stream", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, Check: check.StreamName, Doc: "Name of a stream, or the `stream_name` of a KV bucket"},
 		bindingList,
 		volatile(computed("state", kind.String, "`synced` once the stream enforces these bindings")),
+		volatile(computed("reason", kind.String, "Why `state` is not `synced`. A plan shows it as a warning")),
 		timeouts(),
 	},
 }
@@ -59,6 +61,21 @@ func validateBindings(config kind.Values) []engine.Fault {
 	if bindings, ok := config["bindings"].([]any); ok && len(bindings) == 0 {
 		return []engine.Fault{{Attr: "bindings", Text: "Give at least one binding, or remove the resource."}}
 	}
+	return nil
+}
+
+// planBindings warns but plans no change. The server retries failed bindings itself,
+// and saving over a conflict would discard schemas that only the stream still has.
+func planBindings(_ context.Context, _ *engine.Env, step *engine.PlanStep) error {
+	state := textOf(step.State, "state")
+	if state == "" || state == "synced" {
+		return nil
+	}
+	warning := fmt.Sprintf("The bindings of stream %v are in state %q, so it may not enforce them. %s", step.State["stream"], state, textOf(step.State, "reason"))
+	if state == "conflict" {
+		warning += "\nAn apply that changes or replaces this resource overwrites the stream's schemas."
+	}
+	step.Warnings = append(step.Warnings, warning)
 	return nil
 }
 
