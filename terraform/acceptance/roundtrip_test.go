@@ -180,6 +180,27 @@ resource "penstock_snapshot_schedule" "s" {
   every   = "24h"
   keep    = 7
 }
+resource "penstock_schema" "s" {
+  account       = penstock_account.a.id
+  name          = "bills/value"
+  type          = "JSON"
+  compatibility = "FULL"
+  schema        = jsonencode({ type = "object" })
+}
+resource "penstock_schema_bindings" "b" {
+  account  = penstock_account.a.id
+  stream   = penstock_stream.s.name
+  bindings = [{ filter = "bills.>", schema = penstock_schema.s.name, mode = "warn" }]
+}
+resource "penstock_connector" "c" {
+  account = penstock_account.a.id
+  name    = "to-kafka"
+  type    = "kafka_out"
+  stream  = penstock_stream.plain.name
+  paused  = true
+  tls     = { enabled = false }
+  kafka   = { bootstrap_servers = ["BROKER"], topic = "orders", key = "none" }
+}
 resource "penstock_edge_site" "e" {
   account = penstock_account.b.id
   name    = "shop-7"
@@ -218,7 +239,7 @@ resource "penstock_role_assignment" "r" {
 // objects over; both plans are empty afterwards.
 func TestAccCopyAsTerraformComesBack(t *testing.T) {
 	_, suffix := stack(t)
-	f := workIn(t, strings.ReplaceAll(cases.With(everything, suffix), "KEY", cases.UserKey))
+	f := workIn(t, strings.NewReplacer("KEY", cases.UserKey, "BROKER", ownAddress(t)).Replace(cases.With(everything, suffix)))
 	f.destroyLater()
 	f.mustRun("apply", "-auto-approve", "-no-color")
 	copied := f.copied()
@@ -285,16 +306,22 @@ func (f *folder) copied() []copied {
 	var out []copied
 	for _, each := range shown.Values.Root.Resources {
 		name := strings.TrimPrefix(each.Type, "penstock_")
+		// Without its text, a schema is read with all its settings, as an import and the console read it.
+		delete(each.Values, "schema")
 		answer, err := kindOf(f.t, name).Load(context.Background(), env, kind.Values(each.Values))
 		if err != nil {
 			f.t.Fatalf("%s: %v", name, err)
+		}
+		if strings.HasPrefix(name, "schema") {
+			// These answers name no account, so the console adds it.
+			answer.Body["account_id"] = each.Values["account"]
 		}
 		seen[name] = true
 		out = append(out, copied{name, answer.Body})
 	}
 	for _, k := range catalog.All() {
-		// The console offers no copy of what belongs to billing or sign-in, nor of schemas and connectors.
-		if !seen[k.Name] && k.Name != "organization" && !k.Single && !k.Unlisted && k != catalog.Budget && k != catalog.Connector {
+		// The console offers no copy of what belongs to billing or sign-in.
+		if !seen[k.Name] && k.Name != "organization" && !k.Single && !k.Unlisted && k != catalog.Budget {
 			f.t.Errorf("nothing of the kind %s is copied", k.Name)
 		}
 	}

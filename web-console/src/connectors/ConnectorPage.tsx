@@ -13,6 +13,7 @@ import { Listing } from '../ui/Listing';
 import { MoreActions } from '../ui/MoreActions';
 import { PageHead, Section } from '../ui/Page';
 import { Note } from '../ui/states';
+import { CopyTerraform } from '../ui/Terraform';
 import { actOn, CHANGES, type Connector, deleteConnector, testConnector, useChangeDenied, useConnector } from './api';
 import { Progress, Settings } from './ConnectorFacts';
 import { ConnectorState, TestNote } from './parts';
@@ -53,6 +54,7 @@ function Detail({ connector }: { connector: Connector }) {
         }
         actions={
           <>
+            <CopyTerraform kind="connector" object={connector} what={`connector ${name}`} />
             <Button
               blocked={denied ?? (test.isPending ? 'The test is under way.' : null)}
               onClick={() => test.mutate()}

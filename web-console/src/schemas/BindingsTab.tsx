@@ -9,6 +9,7 @@ import { Listing } from '../ui/Listing';
 import { Section } from '../ui/Page';
 import { Note } from '../ui/states';
 import { SubjectChip } from '../ui/SubjectChip';
+import { CopyTerraform } from '../ui/Terraform';
 import { type Binding, type Bindings, useBindings } from './api';
 import { BindingDialog, MODES, RemoveBindingDialog } from './BindingDialog';
 import { SchemaLink } from './SchemaLink';
@@ -104,9 +105,18 @@ function BindingList({ stream, current }: { stream: Stream; current: Bindings })
       title="Bindings"
       first
       end={
-        <Button look="primary" blocked={blocked} onClick={() => setOpen({ base: current, binding: blank })}>
-          Add binding
-        </Button>
+        <span className="line">
+          {bindings.length && !origin ? (
+            <CopyTerraform
+              kind="schema_bindings"
+              object={{ ...current, account_id: account }}
+              what={`the bindings of ${stream.name}`}
+            />
+          ) : null}
+          <Button look="primary" blocked={blocked} onClick={() => setOpen({ base: current, binding: blank })}>
+            Add binding
+          </Button>
+        </span>
       }
     >
       {bindings.length ? (

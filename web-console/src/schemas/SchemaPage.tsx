@@ -16,6 +16,7 @@ import { DeleteSchemaDialog } from './DeleteSchemaDialog';
 import { BoundStreams, SchemaDiff } from './parts';
 import { FORMATS, laidOut, withReferences } from './schema-text';
 import { SchemaLink } from './SchemaLink';
+import { SchemaTerraform } from './SchemaTerraform';
 import { SettingsButton } from './SettingsButton';
 
 const ROUTE = '/accounts/$account/schemas/$schema';
@@ -66,6 +67,7 @@ function Detail({ account, name, versions }: { account: string; name: string; ve
         }
         actions={
           <>
+            <SchemaTerraform account={account} name={name} />
             <SettingsButton name={name} />
             <GuardedLink
               needs="schemas:write"

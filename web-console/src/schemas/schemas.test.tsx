@@ -17,6 +17,15 @@ it('compares a version with the one before, or with a chosen one', async () => {
   expect((await textOf('Changes from version 1 to 3')).match(/^\+.*"name"/gm)).toHaveLength(2);
 });
 
+it.each([true, false])('copies the latest version as Terraform (own settings: %s)', async (own) => {
+  const { api, user } = open('/schemas/orders-value?version=1');
+  if (!own) api.faults.push({ method: 'GET', path: /config/, status: 404, code: 'not_found', detail: 'No settings.' });
+  await user.click(await screen.findByLabelText('Copy schema orders-value as Terraform'));
+  const dialog = await screen.findByRole('dialog');
+  expect(dialog.textContent).toMatch(/resource "penstock_schema".*note/s);
+  expect(dialog.textContent.includes('"BACKWARD"')).toBe(own);
+});
+
 it('shows the line of a mistake, then registers a name with a slash in the guessed format', async () => {
   const { api, state, user } = open('/schemas/~new');
   api.faults.push({

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { CONNECTOR } from '../../testing/responses/connectors';
 import { makeConsumer, makeStream } from '../../testing/seed';
 import { durationText, sizeText } from './attributes';
 import { block, quoted } from './hcl';
@@ -74,6 +75,10 @@ describe('a consumer', () => {
 });
 
 describe('secrets', () => {
+  it('of a connector are named in a comment', () => {
+    expect(render('connector', CONNECTOR).resource).toMatch(/^# .* add password_wo\.\nresource .*topic += "shop.orders"/s);
+    expect(render('connector', { ...CONNECTOR, secrets_set: [] }).resource).toMatch(/^resource/);
+  });
   it('are in no resource, even where a model carries them', () => {
     for (const kind of TERRAFORM_KINDS) {
       const { resource, importBlock } = render(kind, { id: 'x', name: 'n', secret: 'pst_sat_secret', creds: 'SUASECRET', jwt: 'eyJ0', user_public_key: 'UABC' });

@@ -4,8 +4,10 @@ import { body, type References } from './attributes';
 import { ACCOUNT, API_TOKEN, CREDENTIAL, EXPORT, IMPORT, PROJECT, ROLE_ASSIGNMENT, SERVICE_ACCOUNT, SHARE, SIGNING_KEY_GROUP, USER, USER_REVOCATION } from './access';
 import { ALERT_RULE, NOTIFICATION_CHANNEL } from './alerts';
 import { BILLING_PROFILE, BUDGET, SUBSCRIPTION } from './billing';
+import { CONNECTOR, secretsComment } from './connectors';
 import { EDGE_SITE } from './edge';
 import { block, Expression, quoted } from './hcl';
+import { SCHEMA, SCHEMA_BINDINGS } from './schemas';
 import { SNAPSHOT_SCHEDULE } from './snapshots';
 import { CONSUMER, KV_BUCKET, KV_ENTRY, OBJECT_BUCKET, STREAM, STREAM_SHARE } from './streams';
 import type { Attribute } from './attributes';
@@ -20,6 +22,8 @@ interface Kind {
   importId: (object: Raw) => string;
   /** Brings the API's object into the provider's form. */
   shape?: (object: Raw) => Raw;
+  /** Returns comment lines to put above the resource. */
+  comment?: (object: Raw) => string;
 }
 
 const name = (object: Raw) => String(object.name ?? '');
@@ -63,6 +67,14 @@ const KINDS = {
   },
   object_bucket: { attributes: OBJECT_BUCKET, label: name, importId: (object) => path(object.account_id, object.name) },
   snapshot_schedule: { attributes: SNAPSHOT_SCHEDULE, label: (object) => String(object.stream), importId: (object) => path(object.account_id, object.stream) },
+  schema: { attributes: SCHEMA, label: (object) => String(object.subject), importId: (object) => path(object.account_id, object.subject) },
+  schema_bindings: {
+    attributes: SCHEMA_BINDINGS,
+    label: (object) => String(object.stream),
+    importId: (object) => path(object.account_id, object.stream),
+    shape: (object) => ({ ...object, bindings: (object.bindings as Raw[] | undefined)?.map((binding) => ({ ...binding, account_id: object.account_id })) }),
+  },
+  connector: { attributes: CONNECTOR, label: name, importId: (object) => path(object.account_id, object.id), comment: secretsComment },
   edge_site: { attributes: EDGE_SITE, label: (object) => String(object.domain), importId: id },
   export: { attributes: EXPORT, label: name, importId: id },
   share: { attributes: SHARE, label: (object) => `share_${String(object.target_account_id ?? object.target_public_key).slice(-6)}`, importId: id, shape: (object) => oneTarget(object, 'target_account_id', 'target_public_key') },
@@ -164,7 +176,7 @@ export function render(kind: TerraformKind, model: object, options: RenderOption
   const importId = spec.importId(raw);
   return {
     address,
-    resource: block(`resource "penstock_${kind}" ${quoted(label)}`, body(spec.attributes, shaped, options.references ?? NONE)),
+    resource: (spec.comment?.(raw) ?? '') + block(`resource "penstock_${kind}" ${quoted(label)}`, body(spec.attributes, shaped, options.references ?? NONE)),
     importId,
     importBlock: block('import', { to: new Expression(address), id: importId }),
     importCommand: `terraform import ${address} ${shell(importId)}`,
@@ -180,6 +192,7 @@ export interface Item {
 /** Under what other resources refer to one, and by which of its attributes. */
 function knownAs(kind: TerraformKind, object: Raw): { key: string; attribute: string } {
   if (kind === 'stream' || kind === 'kv_bucket') return { key: `${kind} ${object.account_id}/${object.name}`, attribute: 'name' };
+  if (kind === 'schema') return { key: `schema ${object.account_id}/${object.subject}`, attribute: 'name' };
   return { key: String(object.id ?? ''), attribute: 'id' };
 }
 
