@@ -219,6 +219,28 @@ class RealConnectorsTest extends ApiTest {
     }
 
     @Test
+    void aFilterOrStartThatTheStreamCannotServeIsRefused() throws Exception {
+        String streams = tenant.accountPath() + "/streams";
+        succeeded(
+                tenant.api().post(streams, Map.of("name", "Q", "subjects", List.of("old"), "retention", "workqueue")));
+        try (RealClient client = RealClient.of(tenant)) {
+            client.ask("old", "stored");
+        }
+        succeeded(tenant.api().patch(streams + "/Q", Map.of("subjects", List.of("q.*")), "If-Match", "*"));
+        Map<String, Object> body = new HashMap<>(ConnectorsTest.webhook());
+        body.putAll(Map.of("stream", "Q", "filter_subjects", List.of("old", "q.>")));
+        create(body);
+        assertThat(tenant.api()
+                        .patch(path, Map.of("filter_subjects", List.of("Q.>")), "If-Match", "*")
+                        .text("detail"))
+                .contains("Q.> matches no subject");
+        assertThat(tenant.api()
+                        .patch(path, Map.of("start", "new"), "If-Match", "*")
+                        .text("detail"))
+                .contains("work queue");
+    }
+
+    @Test
     void renewalsDoNotFillTheAuditChain() throws Exception {
         Assignment held = create(ConnectorsTest.webhook());
         for (int i = 0; i < 4; i++) {

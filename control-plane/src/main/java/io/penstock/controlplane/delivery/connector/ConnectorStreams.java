@@ -1,6 +1,7 @@
 package io.penstock.controlplane.delivery.connector;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.connectorapi.ConnectorConsumer;
 import io.penstock.connectorapi.ConnectorNames;
@@ -11,11 +12,13 @@ import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.StreamPlace;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Checks a connector against its stream, and manages the consumer of an outbound one. Call it outside any transaction. */
 @ApplicationScoped
@@ -32,8 +35,12 @@ class ConnectorStreams {
         this.regions = regions;
     }
 
-    /** Refuses a definition that the account's streams cannot serve. Returns the stream's region. */
-    String check(String account, Definition definition) {
+    /**
+     * Refuses a definition that the account's streams cannot serve. Returns the stream's region.
+     *
+     * @param knownFilters those that the connector has already, which are not checked again
+     */
+    String check(String account, Definition definition, List<String> knownFilters) {
         StreamAccess.Found stream = JetStream.ifThere(
                         () -> streams.find(account, definition.stream(), Permission.CONNECTORS_WRITE))
                 .orElseThrow(() -> Fields.invalid("stream", "the account has no stream " + definition.stream()));
@@ -52,6 +59,8 @@ class ConnectorStreams {
                     "subject_prefix",
                     "stream " + stream.name() + " does not store " + subjects
                             + "; add that subject to it, or choose another prefix");
+        } else {
+            checkOutbound(stream, definition, knownFilters);
         }
         if (definition.type() == ConnectorType.KAFKA_IN
                 && !jetStream
@@ -73,6 +82,41 @@ class ConnectorStreams {
                     "no stream stores " + deadLetters + "; create one first");
         }
         return regions.home(StreamPlace.region(stream.info()).orElse(null)).name();
+    }
+
+    private void checkOutbound(StreamAccess.Found stream, Definition definition, List<String> knownFilters) {
+        Fields.check(
+                definition.start() == Definition.Start.ALL
+                        || !stream.info().at("/config/retention").asText().equals("workqueue"),
+                "start",
+                "a work queue is always read from its oldest message; use all");
+        for (String filter : definition.filterSubjects()) {
+            Fields.check(
+                    knownFilters.contains(filter) || canMatch(stream, filter),
+                    "filter_subjects",
+                    filter + " matches no subject of stream " + stream.name());
+        }
+    }
+
+    private boolean canMatch(StreamAccess.Found stream, String filter) {
+        JsonNode config = stream.info().path("config");
+        if (Stream.of("mirror", "sources", "subject_transform")
+                        .anyMatch(name -> !config.path(name).isEmpty())
+                || config.path("subjects")
+                        .valueStream()
+                        .anyMatch(own -> SubjectPatterns.overlap(filter, own.asText()))) {
+            return true;
+        }
+        // The stream may hold messages of subjects that it had earlier. The offset leaves only their count in the
+        // reply.
+        ObjectNode request = JsonNodeFactory.instance
+                .objectNode()
+                .put("subjects_filter", filter)
+                .put("offset", Integer.MAX_VALUE);
+        return jetStream.stream(stream.account(), stream.name(), request)
+                        .path("total")
+                        .asLong()
+                > 0;
     }
 
     void createConsumer(String account, String id, Definition definition, boolean dryRun) {

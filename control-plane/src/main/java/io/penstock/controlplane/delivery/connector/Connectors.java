@@ -17,6 +17,7 @@ import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.egress.WebhookSignature;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -139,7 +140,8 @@ class Connectors {
     /** The previous runner is revoked first, so that it cannot take messages from the new consumer. */
     Connector reset(ConnectorRow row) {
         String account = row.account();
-        String region = streams.check(account, row.definition());
+        String region =
+                streams.check(account, row.definition(), row.definition().filterSubjects());
         ConnectorRow held = write(account, scope -> rows.beginReset(scope, row));
         try {
             cleanup.release(account, row.id(), held.epoch());
@@ -172,7 +174,7 @@ class Connectors {
             rows.requireRoom(scope, account, settings.name());
             return null;
         });
-        String region = streams.check(account, settings.definition());
+        String region = streams.check(account, settings.definition(), List.of());
         streams.createConsumer(account, id, settings.definition(), /* dryRun= */ true);
         return region;
     }
@@ -186,7 +188,8 @@ class Connectors {
         });
         boolean resumes = row.settings().paused() && !settings.paused();
         return resumes || !settings.definition().equals(row.definition())
-                ? streams.check(row.account(), settings.definition())
+                ? streams.check(
+                        row.account(), settings.definition(), row.definition().filterSubjects())
                 : row.region();
     }
 

@@ -62,7 +62,7 @@ public final class ConnectorException extends RuntimeException {
         for (Throwable cause : chain) {
             switch (cause) {
                 case SSLException _, CertificateException _ -> {
-                    return retry(Cause.TLS, "TLS failed: " + detail).causedBy(failure);
+                    return retry(Cause.TLS, "TLS failed: " + explainTls(detail)).causedBy(failure);
                 }
                 case EOFException _ -> {
                     return retry(Cause.UNREACHABLE, "The server closed the connection.")
@@ -80,6 +80,16 @@ public final class ConnectorException extends RuntimeException {
             }
         }
         return retry(Cause.INTERNAL, "Unexpected failure: " + detail).causedBy(failure);
+    }
+
+    /** Rewords the two commonest mistakes. For a port without TLS, Netty's text is a hex dump of the server's answer. */
+    private static String explainTls(String detail) {
+        if (detail.startsWith("not an SSL/TLS record") || detail.contains("nrecognized SSL message")) {
+            return "the server does not use TLS on this port. Check the port and the address's scheme.";
+        }
+        return detail.startsWith("unable to find valid certification path")
+                ? "the server's certificate is not from a trusted authority. Put that authority's certificate into tls.ca."
+                : detail;
     }
 
     /** Attaches the underlying exception. */

@@ -25,6 +25,8 @@ import io.penstock.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +40,7 @@ import java.util.function.Function;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.SSLParameters;
+import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -230,7 +233,7 @@ class WebhookOutTest {
         server.stop(0);
         serve(secure);
         assertTestFails("https://unknown.test", Cause.NAME_LOOKUP);
-        assertTestFails("https://peer.test", Cause.TLS);
+        assertTestFails("https://peer.test", Cause.TLS).hasMessageContaining("tls.ca");
         stream.tls = new Definition.Tls(true, own.certificate(), own.certificate());
         tlsKey = own.key();
         assertTestFails("https://other.test", Cause.TLS);
@@ -242,8 +245,22 @@ class WebhookOutTest {
         });
     }
 
-    private void assertTestFails(String origin, Cause cause) {
-        assertThatThrownBy(() -> new WebhookOut().test(remote(origin, 1)))
+    @Test
+    void theTestNamesAPortWithoutTls() throws Exception {
+        server.stop(0);
+        try (ServerSocket plain = new ServerSocket(port, 0, InetAddress.ofLiteral("127.0.0.1"))) {
+            var test = CompletableFuture.runAsync(
+                    () -> assertTestFails("https://peer.test", Cause.TLS).hasMessageContaining("does not use TLS"));
+            plain.setSoTimeout(60_000);
+            try (Socket peer = plain.accept()) {
+                peer.getOutputStream().write("HTTP/1.1 400 Bad Request\r\n\r\n".getBytes(UTF_8));
+                test.join();
+            }
+        }
+    }
+
+    private AbstractThrowableAssert<?, ?> assertTestFails(String origin, Cause cause) {
+        return assertThatThrownBy(() -> new WebhookOut().test(remote(origin, 1)))
                 .hasFieldOrPropertyWithValue("category", cause)
                 .hasMessageNotContaining("hidden");
     }
