@@ -6,6 +6,7 @@ import static io.penstock.controlplane.testing.Registry.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.activity.sample.Sample;
 import io.penstock.controlplane.clients.broker.Parallel;
@@ -128,6 +129,22 @@ class RealSchemasTest extends ApiTest {
         assertThat(untilState("COPY", "synced").body().path("origin").isNull()).isTrue();
         assertThat(registry.register("orders", ANY_OBJECT).status()).isEqualTo(200);
         assertThat(publish("orders.created", "{}")).isZero();
+    }
+
+    @Test
+    void aMirrorThatMissedTheFirstBindingsGetsThemAtItsPromotion() throws SQLException {
+        registry.bind("ORDERS");
+        api.post(streams, Map.of("name", "COPY", "mirror", Map.of("name", "ORDERS")));
+        api.post(streams, Map.of("name", "OTHER", "subjects", List.of("other.>")));
+        registry.bind("OTHER", BINDING);
+        force("update schema_binding b set (bindings, names) = (select bindings, names from schema_binding"
+                + " where stream = 'OTHER' and account_id = b.account_id) where stream = 'ORDERS' and");
+
+        ObjectNode promotion = JsonNodeFactory.instance.objectNode().putNull("mirror");
+        promotion.putArray("subjects").add("copy.>");
+        assertThat(api.patch(streams + "/COPY", promotion, "If-Match", "*").status())
+                .isEqualTo(200);
+        assertThat(publish("copy.created", "{}")).isEqualTo(VIOLATION);
     }
 
     @Test

@@ -68,6 +68,7 @@ class Promotions {
         Origin origin = origin(mirror);
         String account = mirror.account();
         ObjectNode body = request(subjects);
+        opened.fire(new StreamOpened(account, mirror.name(), true));
         JsonNode info = audit.around(
                 account,
                 "stream.promoted",

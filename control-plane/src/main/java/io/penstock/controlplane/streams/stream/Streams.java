@@ -190,9 +190,13 @@ public class Streams {
         }
         String account = current.account();
         String name = current.name();
+        boolean promotion = isPromotion(current.info().path("config"), config);
+        if (promotion) {
+            opened.fire(new StreamOpened(account, name, true));
+        }
         JsonNode info = audit.around(
                 account,
-                kind.noun() + (isPromotion(current.info().path("config"), config) ? ".promoted" : ".updated"),
+                kind.noun() + (promotion ? ".promoted" : ".updated"),
                 kind.path(account, name),
                 Map.of("changes", changes(current, config), "deletion_protection", protection),
                 () -> same
@@ -203,7 +207,7 @@ public class Streams {
                         records.protect(scope, account, name, protection);
                     }
                 });
-        if (isPromotion(current.info().path("config"), config)) {
+        if (promotion) {
             opened.fire(new StreamOpened(account, name, true));
         }
         return new Found(account, info, protection);
