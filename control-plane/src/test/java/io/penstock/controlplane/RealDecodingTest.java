@@ -96,6 +96,16 @@ class RealDecodingTest extends ApiTest {
                 .containsExactly("{\"state\":\"PAID\"}");
     }
 
+    @Test
+    void aDeadLetterIsDecodedByTheBindingOfItsOrigin() throws Exception {
+        tenant.api().post(tenant.accountPath() + "/streams", Map.of("name", "JOBS", "subjects", List.of("jobs")));
+        new Registry(tenant).bind("JOBS", Map.of("filter", "jobs", "schema", "avro"));
+        for (String origin : List.of("GONE", "JOBS")) {
+            publish("02", new Headers().put("Penstock-Dead-Stream", origin).put("Penstock-Dead-Subject", "jobs"));
+        }
+        assertThat(search("text", "paid")).containsExactly("2");
+    }
+
     private void signUp() throws Exception {
         tenant = Tenant.signedUp(base, "decoding");
         client = RealClient.of(tenant);

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Chooses a message's schema as its binding says, or without a binding by its header or Confluent framing. */
@@ -28,8 +29,14 @@ final class StreamDecoder implements Decoder {
 
     private static final int MAX_REMEMBERED_IDS = 1_000;
 
-    /** A message that carries a schema id contains one of these. */
-    private static final List<String> ID_MARKERS = List.of("\0", "Schema-Id");
+    /** The streams whose bindings one request loads for their dead letters. */
+    private static final int MAX_ORIGINS = 64;
+
+    /** A message that carries a schema id, or is a dead letter, contains one of these. */
+    private static final List<String> ID_MARKERS = List.of("\0", "Schema-Id", "-Dead-S");
+
+    /** Publishers can set any header, and the database refuses NUL. */
+    private static final Pattern STREAM_NAME = Pattern.compile("\\P{Cntrl}{1,255}");
 
     record Source(int id, String name, int version, SchemaType type) {}
 
@@ -55,6 +62,7 @@ final class StreamDecoder implements Decoder {
     private final Supplier<Set<Integer>> ids;
     private final Map<Wanted, Optional<Source>> byId = new HashMap<>();
     private final Map<Binding, Optional<Source>> byBinding = new HashMap<>();
+    private final Map<String, List<Binding>> byOrigin = new HashMap<>();
 
     /** A search tests a message and then shows it. Weak, so that an idle tail keeps nothing. */
     private WeakReference<Result> last = new WeakReference<>(null);
@@ -79,11 +87,11 @@ final class StreamDecoder implements Decoder {
         if (bindings.get().isEmpty()) {
             return null;
         }
-        Binding binding = bindings.get().get().stream()
-                .filter(one -> Subjects.matches(one.filter(), message.subject()))
-                .findFirst()
+        Map<String, List<String>> headers = Messages.headers(message.headers());
+        Binding binding = matching(bindings.get().get(), message.subject())
+                .or(() -> deadLetterBinding(headers))
                 .orElse(null);
-        List<String> header = Messages.headers(message.headers()).get(Binding.ID_HEADER);
+        List<String> header = headers.get(Binding.ID_HEADER);
         byte[] payload = message.payload();
         boolean framed = binding == null ? header == null : binding.framing() == Framing.CONFLUENT;
         Optional<Source> source;
@@ -98,6 +106,28 @@ final class StreamDecoder implements Decoder {
                         found,
                         schemas.decode(found.id, framed ? Framing.CONFLUENT : Framing.PLAIN, messageType, payload)))
                 .orElse(null);
+    }
+
+    /** Returns the binding of the stream and subject that a dead letter came from. */
+    private Optional<Binding> deadLetterBinding(Map<String, List<String>> headers) {
+        List<String> stream = headers.get("Penstock-Dead-Stream");
+        List<String> subject = headers.get("Penstock-Dead-Subject");
+        if (stream == null
+                || subject == null
+                || !STREAM_NAME.matcher(stream.getFirst()).matches()) {
+            return Optional.empty();
+        }
+        if (byOrigin.size() < MAX_ORIGINS) {
+            byOrigin.computeIfAbsent(
+                    stream.getFirst(), name -> schemas.bindings(name).orElse(List.of()));
+        }
+        return matching(byOrigin.getOrDefault(stream.getFirst(), List.of()), subject.getFirst());
+    }
+
+    private static Optional<Binding> matching(List<Binding> bindings, String subject) {
+        return bindings.stream()
+                .filter(one -> Subjects.matches(one.filter(), subject))
+                .findFirst();
     }
 
     private static Messages.DecodedPayload view(Source source, Decoded decoded) {
