@@ -1,5 +1,7 @@
 import { Link } from '@tanstack/react-router';
+import { messageQuery } from '../api/queries';
 import type { DeadLetter } from '../api/types';
+import { useQuery } from '../api/use-query';
 import { reasonWords } from './dead-letters';
 import { count } from '../lib/format';
 import { MessageViewer } from '../streams/MessageViewer';
@@ -15,6 +17,8 @@ interface Props {
 
 export function LetterViewer({ account, letter, onNewer, onOlder, children }: Props) {
   const { stream, consumer } = letter;
+  // The list of dead letters has no decoded payloads.
+  const decoded = useQuery(messageQuery(account, letter.dead_letter_stream, letter.seq)).data?.decoded;
   const facts = (
     <>
       <dt>Reason</dt>
@@ -54,7 +58,7 @@ export function LetterViewer({ account, letter, onNewer, onOlder, children }: Pr
     <MessageViewer
       account={account}
       stream={letter.dead_letter_stream}
-      message={letter}
+      message={decoded ? { ...letter, decoded } : letter}
       onNewer={onNewer}
       onOlder={onOlder}
       facts={facts}

@@ -2,6 +2,7 @@ import { screen, within } from '@testing-library/react';
 import { expect, it } from 'vitest';
 import { freightState } from '../../testing/freight';
 import { renderApp } from '../../testing/render-app';
+import { addSchemas } from '../../testing/responses/schemas';
 import { IDS } from '../../testing/seed';
 import { addDeadLetters } from '../../testing/troubled';
 
@@ -19,6 +20,14 @@ it('redrives the selected dead letters of two consumers, each through its own co
   expect(state.deadLetters).toHaveLength(15);
   await user.click(start);
   await expect.poll(() => state.deadLetters.map((letter) => letter.seq).join()).toBe('1,3,4,5,6,7,8,9,10,11,12,13,14');
+});
+
+it('shows the decoded payload of a dead letter', async () => {
+  const state = addSchemas(addDeadLetters(freightState()));
+  const seq = state.streams.get('ORDERS')?.messages.at(-1)?.seq ?? '';
+  state.deadLetters = state.deadLetters.slice(-1).map((letter) => ({ ...letter, dead_letter_stream: 'ORDERS', seq }));
+  renderApp(BILLING, state);
+  expect((await screen.findByLabelText('Payload as Decoded')).textContent).toContain('9007199254740993');
 });
 
 it('shows the refusal of the dry run, then the progress of a redrive, and stops it', async () => {

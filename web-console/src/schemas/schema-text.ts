@@ -4,7 +4,8 @@ import type { SchemaFormat, SchemaInput } from './api';
 export const FORMATS: Record<SchemaFormat, string> = { JSON: 'JSON Schema', AVRO: 'Avro', PROTOBUF: 'Protobuf' };
 
 /** The likely format of a text, which may still have syntax errors. */
-export function guessFormat(text: string): SchemaFormat {
+export function guessFormat(source: string): SchemaFormat {
+  const text = source.replace(/^(\s|\/\/.*|\/\*[\s\S]*?\*\/)*/, '');
   if (/^\s*[["]|"type"\s*:\s*"(record|enum|fixed|map)"/.test(text)) return 'AVRO';
   return /^\s*(\{|$)/.test(text) ? 'JSON' : 'PROTOBUF';
 }
