@@ -386,7 +386,7 @@ export interface paths {
         put?: never;
         /**
          * Test a connector's connection
-         * @description Takes up to 28 s. An account can run six tests a minute.
+         * @description Takes up to 45 s. An account can run six tests a minute.
          */
         post: operations["testConnector"];
         delete?: never;

@@ -9,5 +9,5 @@ import java.time.Duration;
  */
 public record TestRequest(String connector, String account, long number, Definition definition) {
     /** The time within which a worker answers, including the start of a runner. */
-    public static final Duration MAX_DURATION = Duration.ofSeconds(18);
+    public static final Duration MAX_DURATION = Duration.ofSeconds(35);
 }

@@ -188,7 +188,7 @@ public class ConnectorResource {
     @Endpoint(
             id = "testConnector",
             summary = "Test a connector's connection",
-            description = "Takes up to 28 s. An account can run six tests a minute.")
+            description = "Takes up to 45 s. An account can run six tests a minute.")
     public ConnectorTest test(
             @PathParam("account") String account, @PathParam("connector") String id, Body<Void> body) {
         body.requireEmpty();
