@@ -168,7 +168,7 @@ class WorkerTest {
         pass(1);
         assertThat(runners).hasSize(2 + RunnerPool.MAX_EXTRA_RUNNERS);
         runners.getFirst().results = List.of(new TestResult("a0", 1, Cause.LOGIN, "refused"));
-        pass(30);
+        pass((int) TestRequest.MAX_DURATION.toSeconds() + 12);
         assertThat(heartbeats)
                 .flatMap(Heartbeat::testResults)
                 .extracting(TestResult::cause)
