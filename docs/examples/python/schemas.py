@@ -33,7 +33,7 @@ async def main() -> None:
         js = connection.jetstream()
         payload = serialize({"parcel": "P1", "depot": "north"}, context)
         assert payload is not None
-        ack = await js.publish("parcels.scanned", payload)
+        ack = await js.publish("depot.scanned", payload)
         stored = await js.get_msg(ack.stream, ack.seq)
         print(deserialize(stored.data, context))
 
