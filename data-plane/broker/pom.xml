@@ -27,6 +27,10 @@
       <groupId>io.vertx</groupId>
       <artifactId>vertx-core</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-mqtt</artifactId>
+    </dependency>
     <!-- The drivers of Linux sockets; without them the broker runs over NIO. -->
     <dependency>
       <groupId>io.netty</groupId>

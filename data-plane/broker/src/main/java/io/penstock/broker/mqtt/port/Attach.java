@@ -1,0 +1,10 @@
+package io.penstock.broker.mqtt.port;
+
+/**
+ * What a CONNECT asks of its session.
+ *
+ * @param expirySeconds how long the session outlives the connection, already capped by the configuration
+ * @param window most deliveries that may be unacknowledged
+ * @param will null for none
+ */
+public record Attach(String clientId, boolean cleanStart, long expirySeconds, int window, Will will) {}
