@@ -31,7 +31,7 @@ public final class Programs {
         return Optional.ofNullable(System.getenv("PENSTOCK_REFERENCE_SERVER"))
                 .map(Path::of)
                 .or(() -> executable(cache().resolve("tools/bin/nats-server")))
-                .or(Programs::onPath)
+                .or(() -> onPath("nats-server"))
                 .orElseThrow(
                         () -> new IllegalStateException("nats-server is not installed: run ./penstock tools, or set"
                                 + " PENSTOCK_REFERENCE_SERVER to its path"));
@@ -46,6 +46,13 @@ public final class Programs {
         return folder;
     }
 
+    /** Finds mosquitto, mosquitto_pub or mosquitto_sub. Packages put the broker into sbin, which PATH may lack. */
+    public static Path mosquitto(String name) {
+        return onPath(name)
+                .or(() -> onPath("../sbin/" + name))
+                .orElseThrow(() -> new IllegalStateException(name + " is not installed: run ./penstock tools"));
+    }
+
     private static Path cache() {
         String own = System.getenv("PENSTOCK_CACHE");
         if (own != null) {
@@ -56,9 +63,9 @@ public final class Programs {
         return base.resolve("penstock");
     }
 
-    private static Optional<Path> onPath() {
+    private static Optional<Path> onPath(String name) {
         for (String folder : System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)) {
-            Optional<Path> found = executable(Path.of(folder, "nats-server"));
+            Optional<Path> found = executable(Path.of(folder, name));
             if (found.isPresent()) {
                 return found;
             }
