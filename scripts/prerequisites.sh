@@ -16,6 +16,7 @@ pg_dump|pg_dump 18|postgresql=18|||
 weed|SeaweedFS|seaweedfs=4.18|||
 kcat|kcat||kcat||kcat
 rabbitmq|RabbitMQ||rabbitmq-server||rabbitmq-server
+mosquitto|Mosquitto and its clients|mosquitto=2.0|mosquitto mosquitto-clients||mosquitto
 chromium|Chromium||chromium-headless-shell||chromium
 shellcheck|shellcheck|shellcheck|shellcheck||ShellCheck
 git|git|git|git||git
@@ -66,6 +67,7 @@ has_maven() { [ -x "$CACHE/apache-maven-$MAVEN_VERSION/bin/mvn" ] || on_path mvn
 has_python() { python3 -c 'import ensurepip, venv' 2>/dev/null; }
 has_pg_dump() { PATH=$TOOLS/conda-postgresql/bin:$PATH version_at_least 18 pg_dump --version; }
 has_rabbitmq() { [ -x /usr/lib/rabbitmq/bin/rabbitmq-server ]; }
+has_mosquitto() { on_path mosquitto_pub && PATH=$PATH:/usr/sbin:$TOOLS/conda-mosquitto/sbin on_path mosquitto; }
 has_terraform() { CHECKPOINT_DISABLE=1 version_at_least 1.14 terraform version; }
 
 # The console's build tools support neither Node.js 21 nor the first releases of 22.
@@ -255,11 +257,11 @@ suite_tools() {
   case $1 in
     lint | console | provider | quick | services) ;;
     acceptance | terraform) echo terraform ;;
-    wire) echo weed && fault_tools ;;
+    wire) echo weed mosquitto && fault_tools ;;
     faults | chaos) fault_tools ;;
     upgrade) echo git && fault_tools ;;
     connectors) echo kcat rabbitmq ;;
-    e2e | shots) echo chromium python git kcat ;;
+    e2e | shots) echo chromium python git kcat mosquitto ;;
     recovery) echo chromium python pg_dump ;;
     *) echo chromium python git ;;
   esac
