@@ -73,6 +73,7 @@
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <openhtmltopdf.version>1.1.31</openhtmltopdf.version>
     <pcollections.version>5.0.0</pcollections.version>
+    <paho.version>1.2.5</paho.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.4.3</prometheus.version>
     <protobuf.version>3.25.5</protobuf.version>
