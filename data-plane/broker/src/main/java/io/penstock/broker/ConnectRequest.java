@@ -34,6 +34,13 @@ public record ConnectRequest(
             true, true, true, true, false, null, null, null, null, null, null, null, null, null, 0, false, false, false,
             null);
 
+    /** The login of an MQTT client, whose client id serves as the connection's name. User and password may be null. */
+    public static ConnectRequest mqtt(String clientId, String version, String user, String password) {
+        return new ConnectRequest(
+                false, false, false, true, false, null, null, null, null, user, password, clientId, "mqtt", version, 0,
+                false, true, false, null);
+    }
+
     /** The same with credentials from elsewhere (WebSocket cookies) where CONNECT named none. */
     public ConnectRequest withDefaults(String jwt, String user, String password, String token) {
         return new ConnectRequest(

@@ -20,4 +20,8 @@ public enum ConnectionType {
     public String clientType() {
         return clientType;
     }
+
+    public boolean isMqtt() {
+        return this == MQTT || this == MQTT_WS;
+    }
 }

@@ -36,6 +36,20 @@ public abstract class AccountConnection extends SocketConnection implements Boun
     /** Writes a debug line under the connection's label; {@code text} has one placeholder. */
     public abstract void log(String text, Object detail);
 
+    /** Encodes an error after which the connection stays open; null if the protocol has none. On the loop. */
+    protected byte[] errorLine(String text) {
+        return ErrorText.line(text);
+    }
+
+    /**
+     * Encodes what the peer is told before a close; null for nothing. On the loop.
+     *
+     * @param error null if the close has no text
+     */
+    protected byte[] lastWord(ClosedReason reason, String error) {
+        return error == null ? null : ErrorText.line(error);
+    }
+
     public void setInfo(ConnectionInfo changed) {
         info = changed;
     }
@@ -87,16 +101,21 @@ public abstract class AccountConnection extends SocketConnection implements Boun
 
     @Override
     public final void sendError(String text) {
-        onLoop(() -> send(ErrorText.line(text)));
+        onLoop(() -> {
+            byte[] line = errorLine(text);
+            if (line != null) {
+                send(line);
+            }
+        });
     }
 
     @Override
     public final void close(ClosedReason reason) {
-        onLoop(() -> closeOnLoop(reason, null));
+        onLoop(() -> closeOnLoop(reason, isClosing() ? null : lastWord(reason, null)));
     }
 
     @Override
     public final void close(ClosedReason reason, String error) {
-        onLoop(() -> closeOnLoop(reason, ErrorText.line(error)));
+        onLoop(() -> closeOnLoop(reason, isClosing() ? null : lastWord(reason, error)));
     }
 }

@@ -3,7 +3,6 @@ package io.penstock.broker.client;
 import io.penstock.broker.Account;
 import io.penstock.broker.Authenticator;
 import io.penstock.broker.ConnectionInfo;
-import io.penstock.broker.ConnectionType;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.options.WebSocketOptions;
 import io.penstock.broker.transport.TlsContexts;
@@ -19,6 +18,7 @@ public final class ClientAccess {
     private volatile Authenticator authenticator;
     private volatile TlsContexts clientTls;
     private volatile TlsContexts webSocketTls;
+    private volatile TlsContexts mqttTls;
 
     /** Lets everybody into this account until another authenticator is set. */
     public ClientAccess(Account open) {
@@ -33,8 +33,12 @@ public final class ClientAccess {
     public void loadTls(BrokerOptions from) {
         WebSocketOptions webSocket = from.webSocket();
         TlsContexts client = from.tls() == null ? null : TlsContexts.of(from.tls());
+        TlsContexts mqtt = from.mqtt() == null || from.mqtt().tls() == null
+                ? null
+                : TlsContexts.of(from.mqtt().tls());
         webSocketTls = webSocket == null || webSocket.tls() == null ? null : TlsContexts.of(webSocket.tls());
         clientTls = client;
+        mqttTls = mqtt;
     }
 
     public Authenticator authenticator() {
@@ -47,6 +51,10 @@ public final class ClientAccess {
 
     public TlsContexts webSocketTls() {
         return webSocketTls;
+    }
+
+    public TlsContexts mqttTls() {
+        return mqttTls;
     }
 
     /** A text for the client to sign, or null when none is needed. */
@@ -63,7 +71,11 @@ public final class ClientAccess {
 
     /** Whether the connection showed a certificate that is no longer among the pinned ones. */
     boolean isUnpinned(ConnectionInfo info) {
-        TlsContexts tls = info.type() == ConnectionType.WEBSOCKET ? webSocketTls : clientTls;
+        TlsContexts tls = switch (info.type()) {
+            case WEBSOCKET, MQTT_WS -> webSocketTls;
+            case MQTT -> mqttTls;
+            default -> clientTls;
+        };
         return tls != null && info.tls() && !tls.isPinned(info.peerCertificates());
     }
 }

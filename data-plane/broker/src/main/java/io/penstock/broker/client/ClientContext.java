@@ -4,6 +4,7 @@ import io.penstock.broker.ConnectionType;
 import io.penstock.broker.account.JetStreamListeners;
 import io.penstock.broker.context.NodeState;
 import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.options.MqttOptions;
 import io.penstock.broker.options.WebSocketOptions;
 import io.penstock.broker.routing.Routers;
 import java.time.Duration;
@@ -28,6 +29,10 @@ public record ClientContext(
     }
 
     public Duration authTimeout(ConnectionType type) {
+        MqttOptions mqtt = options().mqtt();
+        if (type.isMqtt() && mqtt != null && mqtt.authTimeout() != null) {
+            return mqtt.authTimeout();
+        }
         WebSocketOptions webSocket = options().webSocket();
         boolean own = type == ConnectionType.WEBSOCKET && webSocket != null && webSocket.authTimeout() != null;
         return own ? webSocket.authTimeout() : options().authTimeout();

@@ -34,7 +34,7 @@ public final class ClientRegistry {
     private final EventLoop timer;
     private final ClientCounters counters = new ClientCounters();
     private final ClosedLog closed = new ClosedLog();
-    private final Map<Long, ClientConnection> connections = new ConcurrentHashMap<>();
+    private final Map<Long, UserConnection> connections = new ConcurrentHashMap<>();
     private final AtomicBoolean announcing = new AtomicBoolean();
 
     /** Sockets of clients, including those whose connection has ended and that still send their last bytes. */
@@ -47,14 +47,14 @@ public final class ClientRegistry {
     }
 
     /** Takes a new connection in; false when there are too many, and it is being closed. */
-    public boolean admit(ClientConnection connection) {
+    public boolean admit(UserConnection connection) {
         counters.totalConnections.increment();
         openChannels.incrementAndGet();
         connection.channel().closeFuture().addListener(ignored -> openChannels.decrementAndGet());
         int most = node.options().maxConnections();
         if (most >= 0 && connections.size() >= most) {
-            if (connection.type() == ConnectionType.WEBSOCKET) {
-                connection.session.greet();
+            if (connection instanceof ClientConnection nats && nats.type() == ConnectionType.WEBSOCKET) {
+                nats.session.greet();
             }
             connection.close(ClosedReason.MAX_CONNECTIONS_EXCEEDED, ErrorText.CONNECTIONS);
             return false;
@@ -86,10 +86,10 @@ public final class ClientRegistry {
         events.tell(listener -> listener.rateLimited(account, connection, limit));
     }
 
-    void slowConsumer(ClientConnection connection, ClosedReason reason) {
+    void slowConsumer(UserConnection connection, ClosedReason reason) {
         boolean pending = reason != ClosedReason.SLOW_CONSUMER_WRITE_DEADLINE;
         (pending ? counters.slowPending : counters.slowDeadline).increment();
-        LocalAccount account = connection.session.account();
+        LocalAccount account = connection.login.account();
         if (account != null) {
             account.countSlowConsumer();
         }
@@ -98,7 +98,7 @@ public final class ClientRegistry {
     }
 
     /** A connection came to its end; its account is still set. */
-    public void ended(ClientConnection connection, ClosedReason reason) {
+    public void ended(UserConnection connection, ClosedReason reason) {
         connections.remove(connection.id(), connection);
         BrokerOptions options = node.options();
         // The control plane opens and closes many connections, which would push the tenants' out of the list.
@@ -129,9 +129,9 @@ public final class ClientRegistry {
 
     /** Applies the node's options to all connections, and closes those that the options no longer allow. */
     public void reload(ClientAccess access) {
-        connections.values().forEach(ClientConnection::reload);
+        connections.values().forEach(UserConnection::reload);
         closeExcess(node.options().maxConnections());
-        for (ClientConnection connection : connections.values()) {
+        for (UserConnection connection : connections.values()) {
             if (access.isUnpinned(connection.info())) {
                 connection.close(ClosedReason.TLS_HANDSHAKE_FAILURE);
             }
@@ -148,7 +148,7 @@ public final class ClientRegistry {
     private void announce() {
         announcing.set(false);
         boolean lameDuck = node.isLameDuck();
-        connections.values().forEach(one -> one.onLoop(() -> one.session.updateInfo(lameDuck)));
+        connections.values().forEach(one -> one.updateInfo(lameDuck));
     }
 
     public ClientCounters counters() {

@@ -2,7 +2,6 @@ package io.penstock.broker.client;
 
 import io.penstock.broker.ConnectRequest;
 import io.penstock.broker.ConnectionInfo;
-import io.penstock.broker.ConnectionType;
 import io.penstock.broker.Identity;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.trace.LogText;
@@ -15,7 +14,12 @@ final class ConnectionLabel {
     static String of(ConnectionInfo info) {
         String host = info.remoteHost();
         boolean bare = host.indexOf(':') < 0;
-        String kind = info.type() == ConnectionType.WEBSOCKET ? " - wid:" : " - cid:";
+        String kind = switch (info.type()) {
+            case WEBSOCKET -> " - wid:";
+            case MQTT -> " - mid:";
+            case MQTT_WS -> " - mid_ws:";
+            default -> " - cid:";
+        };
         return (bare ? host : "[" + host + "]") + ":" + info.remotePort() + kind + info.id();
     }
 

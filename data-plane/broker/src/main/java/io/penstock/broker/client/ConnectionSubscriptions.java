@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The subscriptions of one connection by sid. Changed on the connection's loop; read by others. */
-final class ConnectionSubscriptions {
+public final class ConnectionSubscriptions {
     /** Queue group of the server itself. */
     private static final String RESERVED_QUEUE = "_sys_";
 
@@ -28,11 +28,11 @@ final class ConnectionSubscriptions {
     /** Subscriptions of a closed connection that leave the graph in one turn of the loop. */
     private static final int REMOVED_IN_A_TURN = 500;
 
-    private final ClientConnection connection;
+    private final UserConnection connection;
     private final Map<String, SubscriptionEntry> bySid = new ConcurrentHashMap<>();
     private long max = -1;
 
-    ConnectionSubscriptions(ClientConnection connection) {
+    ConnectionSubscriptions(UserConnection connection) {
         this.connection = connection;
     }
 
@@ -42,7 +42,9 @@ final class ConnectionSubscriptions {
     }
 
     /** Adds one; gives the text of the error when it is refused. A sid that is taken is left as it is. */
-    String add(LocalAccount account, Permissions permissions, String subject, String queue, String sid) {
+    public String add(String subject, String queue, String sid) {
+        LocalAccount account = connection.login.account();
+        Permissions permissions = connection.permissions();
         if (isReserved(queue) || !permissions.canSubscribe(subject, queue)) {
             return ErrorText.subscribeDenied(subject, queue);
         }
@@ -63,7 +65,7 @@ final class ConnectionSubscriptions {
         if (!connection.memory.tryCharge(cost)) {
             return ErrorText.SUBSCRIPTION_MEMORY;
         }
-        boolean management = connection.session.identity().management();
+        boolean management = connection.identity().management();
         SubscriptionEntry sub = new SubscriptionEntry(
                 account, subject, queue, SubscriptionTarget.Client.of(connection, sid, management));
         sub.setFilter(permissions.denyFilter(subject, queue));
@@ -91,7 +93,7 @@ final class ConnectionSubscriptions {
     }
 
     /** Ends one now, or after {@code after} deliveries counted from its beginning. */
-    void end(String sid, int after) {
+    public void end(String sid, int after) {
         SubscriptionEntry sub = bySid.get(sid);
         if (sub == null || (after > 0 && sub.limitTo(after))) {
             return;
@@ -103,13 +105,11 @@ final class ConnectionSubscriptions {
     private void removed(SubscriptionEntry sub) {
         sub.account().graph().remove(sub);
         connection.memory.release(sub.cost());
-        if (connection.trace != null) {
-            connection.trace.ended(sub.sid());
-        }
+        connection.unsubscribed(sub.sid());
     }
 
     /** Applies other permissions; gives the errors of those that had to go. */
-    List<String> apply(Permissions permissions) {
+    public List<String> apply(Permissions permissions) {
         List<String> errors = new ArrayList<>();
         for (SubscriptionEntry sub : List.copyOf(bySid.values())) {
             if (!permissions.canSubscribe(sub.pattern(), sub.queue())) {

@@ -1,62 +1,56 @@
 package io.penstock.broker.client;
 
-import io.penstock.broker.ConnectRequest;
-import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.account.LocalAccount;
-import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.routing.AccountLane;
-import io.penstock.broker.routing.Claim;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.ManagementSubjects;
 import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.Router;
-import io.penstock.broker.routing.SubscriptionEntry;
-import io.penstock.broker.trace.MessageTraces;
-import io.penstock.broker.tracing.Peer;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.LoopLane;
 import io.penstock.broker.transport.Slice;
-import io.penstock.protocol.ProtocolParser;
 import io.penstock.protocol.SubjectMappings;
-import io.penstock.protocol.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.function.Consumer;
 
-/** The way of a client's message into its account: mapping, permissions, routing, "no responders". On the loop. */
-final class Publisher {
-    private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
+/** Meters, maps, checks and routes the messages of a NATS or MQTT client. On the connection's loop. */
+public final class Publisher {
     private static final byte[] ROUTED_REPLY = bytes("_GR_.");
     private static final byte[] SERVICE_REPLY = bytes("_R_.");
     private static final byte[] ACK = bytes("$JS.ACK.");
     private static final byte[] FLOW_CONTROL = bytes("$JS.FC.");
-    private static final byte[] API = bytes("$JS.API.");
     private static final byte[] JETSTREAM = bytes("$JS.");
     private static final byte[] SYSTEM_REQUEST = bytes("$SYS.REQ.");
     private static final byte[] RAFT = bytes("$NRG.");
-    private static final int NO_RESPONDERS_FIXED = "NATS/1.0 503\r\nNats-Subject: \r\n\r\n".length();
 
-    private final ClientConnection connection;
+    /** The result of {@link #admit}. */
+    public enum Verdict {
+        ROUTE,
+        /** A weighted mapping dropped the message. */
+        DROPPED,
+        /** The user may not use the subject or the reply subject. */
+        DENIED,
+        /** The account may not publish at present. */
+        RESTRICTED
+    }
+
+    private final UserConnection connection;
     private final LoopLane lane;
     private final Router router;
     private final Origin origin;
-    private final Consumer<Slice> onMapped;
     private final PulledConsumers pulled;
 
     private LocalAccount account;
     private AccountLane counters;
-    private ConnectRequest request = ConnectRequest.IMPLICIT;
     private PublishGuard guard;
     private boolean guarded;
     private boolean management;
     private long messages;
     private long bytes;
 
-    /** @param onMapped hears the new subject of each message that a mapping changes */
-    Publisher(ClientConnection connection, Consumer<Slice> onMapped) {
-        this.onMapped = onMapped;
+    Publisher(UserConnection connection) {
         this.connection = connection;
         this.pulled = new PulledConsumers(connection.memory);
         this.lane = connection.lane;
@@ -64,11 +58,10 @@ final class Publisher {
         this.origin = new Origin.Client(connection, connection);
     }
 
-    void bind(LocalAccount bound, ConnectRequest said, Permissions permissions) {
+    void bind(LocalAccount bound, Permissions permissions) {
         account = bound;
         counters = bound.graph().lane(lane);
         connection.outbound.egress.bind(connection.identity().management() ? null : counters.metered);
-        request = said;
         unbind();
         guard = new PublishGuard(
                 permissions, permissions, connection.context.node().identity().domain(), connection.memory);
@@ -84,8 +77,8 @@ final class Publisher {
         pulled.clear();
     }
 
-    void publish(ProtocolParser parsed, byte[] input) {
-        int size = parsed.contentLength();
+    /** Counts one message that the client sent. */
+    public void count(int size) {
         messages++;
         bytes += size;
         counters.inMessages++;
@@ -93,59 +86,58 @@ final class Publisher {
         if (!management) {
             counters.metered.received(size);
         }
-        Envelope message = router.begin();
-        if (message == null) {
-            return;
-        }
-        try {
-            message.open(origin, account);
-            message.setSubject(input, parsed.subjectOffset(), parsed.subjectLength(), parsed.subjectHash());
-            message.replySlice().set(input, parsed.replyOffset(), parsed.replyLength());
-            int tail = parsed.isTailCanonical() ? parsed.tailOffset() : -1;
-            message.content().setParsed(input, parsed.contentOffset(), parsed.headerLength(), size, tail);
-            if (parsed.isPayloadInSource()) {
-                message.content().leaveIn(lane.readBuffer());
-            }
-            if (!MessageTraces.mayAsk(message) || startTrace(message)) {
-                publish(message);
-            }
-        } finally {
-            router.end(message);
-        }
     }
 
-    private void publish(Envelope message) {
+    /** Returns an envelope for the caller to fill and {@link #end}, or null when routing is nested too deeply. */
+    public Envelope open() {
+        Envelope message = router.begin();
+        if (message != null) {
+            message.open(origin, account);
+        }
+        return message;
+    }
+
+    /** Applies the account's mappings to the message, checks it, and reports a refusal. */
+    public Verdict admit(Envelope message) {
         SubjectMappings mappings = account.mappings();
         // A tenant's mappings must not redirect the control plane's requests.
         if (!mappings.isEmpty() && !(management && ManagementSubjects.isHidden(message)) && !map(message, mappings)) {
-            return;
+            return Verdict.DROPPED;
         }
         if ((guarded && !isAllowed(message)) || isReserved(message)) {
             refuse(message, ErrorText.publishDenied(message.subject()));
-            return;
+            return Verdict.DENIED;
         }
         if (!message.replySlice().isEmpty()) {
             if (isReservedReply(message)) {
                 refuse(message, ErrorText.replyDenied(message.reply()));
-                return;
+                return Verdict.DENIED;
             }
             pulled.note(message.subjectSlice());
         }
         Restriction restriction = account.restriction();
-        if (restriction != Restriction.NONE && refuseRestricted(message, restriction)) {
-            return;
-        }
-        if (request.pedantic() && !Subjects.isValidLiteral(message.subject())) {
-            connection.send(ErrorText.line(ErrorText.INVALID_PUBLISH));
-        }
-        if (request.verbose()) {
-            connection.send(OK);
-        }
+        return restriction != Restriction.NONE && refuseRestricted(message, restriction)
+                ? Verdict.RESTRICTED
+                : Verdict.ROUTE;
+    }
 
-        int receivers = router.route(message);
-        if (receivers == 0 && !message.replySlice().isEmpty() && !refuseJetStream(message) && request.noResponders()) {
-            tellNoResponders(message);
-        }
+    /** Returns the number of receivers. */
+    public int route(Envelope message) {
+        return router.route(message);
+    }
+
+    public void end(Envelope message) {
+        router.end(message);
+    }
+
+    LocalAccount account() {
+        return account;
+    }
+
+    boolean mayTraceTo(String subject) {
+        byte[] text = subject.getBytes(StandardCharsets.ISO_8859_1);
+        // The control plane passes on headers that tenants wrote, and must not lend them its permissions.
+        return !management && (!guarded || guard.allows(text, 0, text.length, lane.now()));
     }
 
     private boolean refuseRestricted(Envelope message, Restriction restriction) {
@@ -160,41 +152,6 @@ final class Publisher {
             connection.context.jetStream().publishRestricted(account, message.subject(), message.reply());
         }
         return true;
-    }
-
-    /** Only behind routing: an account without JetStream may import the API of another. */
-    private boolean refuseJetStream(Envelope message) {
-        if (account.jetStream() != null || !message.subjectSlice().startsWith(API)) {
-            return false;
-        }
-        // An account that imports the account info uses another's JetStream: what it does not import has no responder.
-        if (account.graph().importsService("$JS.API.INFO")) {
-            return false;
-        }
-        byte[] refusal = connection.context.jetStream().refusal(message.subject());
-        if (refusal == null) {
-            return false;
-        }
-        InternalClient client = account.internalClient(ConnectionKind.JETSTREAM);
-        client.publish(message.reply(), null, new byte[0], refusal);
-        client.flush();
-        return true;
-    }
-
-    /** Whether the message goes on; it may have a trace then. */
-    private boolean startTrace(Envelope message) {
-        Peer peer = new Peer(Peer.Kind.CLIENT, connection.id(), request.name());
-        MessageTraces.Verdict verdict = MessageTraces.start(connection.context.node(), message, peer, subject -> {
-            byte[] text = subject.getBytes(StandardCharsets.ISO_8859_1);
-            // The control plane passes on headers that tenants wrote, and must not lend them its permissions.
-            return !management && (!guarded || guard.allows(text, 0, text.length, lane.now()));
-        });
-        if (verdict instanceof MessageTraces.Verdict.Denied denied) {
-            connection.refuse(ErrorText.publishDenied(denied.destination()));
-        } else if (verdict instanceof MessageTraces.Verdict.Drop && request.verbose()) {
-            connection.send(OK);
-        }
-        return verdict instanceof MessageTraces.Verdict.Route;
     }
 
     private void refuse(Envelope message, String error) {
@@ -212,7 +169,7 @@ final class Publisher {
         }
         if (!mapped.equals(subject)) {
             message.setSubject(mapped);
-            onMapped.accept(message.subjectSlice());
+            connection.throttle().mapped(message.subjectSlice());
             if (message.trace() != null) {
                 message.trace().mapped(mapped);
             }
@@ -246,22 +203,6 @@ final class Publisher {
                 || reply.startsWith(FLOW_CONTROL)
                 || reply.startsWith(ROUTED_REPLY)
                 || isForeignInbox(reply);
-    }
-
-    private void tellNoResponders(Envelope message) {
-        String reply = message.reply();
-        SubscriptionEntry sub = account.graph().plainMatch(connection, reply);
-        if (sub == null || sub.claim(true) == Claim.REFUSED) {
-            return;
-        }
-        String subject = message.subject();
-        int size = NO_RESPONDERS_FIXED + subject.length();
-        String line = "HMSG " + reply + " " + sub.sid() + " " + size + " " + size + "\r\nNATS/1.0 503\r\nNats-Subject: "
-                + subject + "\r\n\r\n\r\n";
-        connection.send(line.getBytes(StandardCharsets.ISO_8859_1));
-        if (sub.max() > 0 && sub.delivered() >= sub.max()) {
-            sub.remove();
-        }
     }
 
     void trackReplies(List<String> replies) {

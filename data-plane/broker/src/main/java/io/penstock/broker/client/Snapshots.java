@@ -15,18 +15,18 @@ public final class Snapshots {
 
     private Snapshots() {}
 
-    static ConnectionSnapshot ofOpen(ClientConnection connection, boolean withSubscriptions) {
+    static ConnectionSnapshot ofOpen(UserConnection connection, boolean withSubscriptions) {
         return of(connection, null, null, withSubscriptions ? Integer.MAX_VALUE : 0);
     }
 
-    static ConnectionSnapshot ofClosed(ClientConnection connection, ClosedReason reason) {
+    static ConnectionSnapshot ofClosed(UserConnection connection, ClosedReason reason) {
         return of(connection, Instant.now(), reason, CLOSED_SUBSCRIPTIONS);
     }
 
     private static ConnectionSnapshot of(
-            ClientConnection connection, Instant stopped, ClosedReason reason, int mostSubscriptions) {
+            UserConnection connection, Instant stopped, ClosedReason reason, int mostSubscriptions) {
         Account account = connection.account();
-        List<SubscriptionSnapshot> subscriptions = connection.session.subscriptions().stream()
+        List<SubscriptionSnapshot> subscriptions = connection.subscriptions.all().stream()
                 .limit(mostSubscriptions)
                 .map(Snapshots::of)
                 .toList();

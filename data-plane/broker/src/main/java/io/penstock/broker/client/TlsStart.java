@@ -75,8 +75,7 @@ public final class TlsStart extends ChannelInboundHandlerAdapter {
             informOnce.run();
             awaitConnect.run();
         });
-        ChannelPipeline pipeline = start.pipeline();
-        pipeline.addBefore(pipeline.context(connection.input()).name(), "tls-start", start);
+        start.install();
         if (onlyFirst) {
             start.expect();
         } else if (options.handshakeFirst()) {
@@ -92,6 +91,17 @@ public final class TlsStart extends ChannelInboundHandlerAdapter {
         } else {
             start.afterInfo(informOnce);
         }
+    }
+
+    /** Expects a handshake at once, for a protocol in which the client speaks first. */
+    public static void beginAtOnce(AccountConnection connection, TlsContexts tls, Runnable onReady) {
+        TlsStart start = new TlsStart(connection, tls, false, onReady);
+        start.install();
+        start.expect();
+    }
+
+    private void install() {
+        pipeline().addBefore(pipeline().context(connection.input()).name(), "tls-start", this);
     }
 
     private void afterInfo(Runnable sendInfo) {

@@ -67,6 +67,11 @@ public final class BrokerOptions {
         return values.webSocket;
     }
 
+    /** The MQTT listener, or null. */
+    public MqttOptions mqtt() {
+        return values.mqtt;
+    }
+
     /** Whether message headers are supported; default true. */
     public boolean headers() {
         return values.headers;
@@ -214,6 +219,7 @@ public final class BrokerOptions {
         private boolean allowNonTls = false;
         private ProxyProtocol proxyProtocol = ProxyProtocol.OFF;
         private WebSocketOptions webSocket;
+        private MqttOptions mqtt;
         private boolean headers = true;
         private boolean jetStream = false;
         private int maxPayload = 1024 * 1024;
@@ -253,6 +259,7 @@ public final class BrokerOptions {
             copy.allowNonTls = allowNonTls;
             copy.proxyProtocol = proxyProtocol;
             copy.webSocket = webSocket;
+            copy.mqtt = mqtt;
             copy.headers = headers;
             copy.jetStream = jetStream;
             copy.maxPayload = maxPayload;
@@ -323,6 +330,11 @@ public final class BrokerOptions {
 
         public Builder webSocket(WebSocketOptions value) {
             this.webSocket = value;
+            return this;
+        }
+
+        public Builder mqtt(MqttOptions value) {
+            this.mqtt = value;
             return this;
         }
 

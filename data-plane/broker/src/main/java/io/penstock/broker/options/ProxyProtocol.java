@@ -11,7 +11,8 @@ public record ProxyProtocol(TrustedProxies trusted, Set<Listener> listeners) {
     public enum Listener {
         CLIENT,
         WEBSOCKET,
-        LEAFNODES
+        LEAFNODES,
+        MQTT
     }
 
     public ProxyProtocol {

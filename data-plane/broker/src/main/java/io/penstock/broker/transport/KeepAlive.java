@@ -48,6 +48,37 @@ public final class KeepAlive {
         start();
     }
 
+    /** For protocols in which only the peer pings: the connection is stale after this long without input. 0 is never. */
+    public void expectInputEvery(long nanos) {
+        stop();
+        interval = nanos;
+        if (nanos > 0) {
+            checkSilenceIn(nanos, false);
+        }
+    }
+
+    private void checkSilenceIn(long nanos, boolean overdue) {
+        timer = connection.lane.loop.schedule(() -> checkSilence(overdue), nanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void checkSilence(boolean overdue) {
+        if (connection.isClosing()) {
+            return;
+        }
+        long left = interval - (System.nanoTime() - connection.lastHeard());
+        if (left > 0) {
+            checkSilenceIn(left, false);
+        } else if (!connection.channel().config().isAutoRead()) {
+            // The peer's ping may be among the input that the node is not reading.
+            checkSilenceIn(interval, false);
+        } else if (overdue) {
+            connection.stale();
+        } else {
+            // A busy loop polls its sockets once more first.
+            checkSilenceIn(TimeUnit.MILLISECONDS.toNanos(1), true);
+        }
+    }
+
     public void setMax(int pings) {
         max = pings;
     }

@@ -1,0 +1,124 @@
+package io.penstock.broker.client;
+
+import io.penstock.broker.ConnectRequest;
+import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.account.LocalAccount;
+import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.routing.Claim;
+import io.penstock.broker.routing.Envelope;
+import io.penstock.broker.routing.SubscriptionEntry;
+import io.penstock.broker.trace.MessageTraces;
+import io.penstock.broker.tracing.Peer;
+import io.penstock.broker.transport.ErrorText;
+import io.penstock.protocol.ProtocolParser;
+import io.penstock.protocol.Subjects;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
+
+/** Passes a parsed PUB to {@link Publisher}, and adds traces, +OK and "no responders". On the connection's loop. */
+final class NatsPublisher implements Consumer<byte[]> {
+    private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] API = "$JS.API.".getBytes(StandardCharsets.US_ASCII);
+    private static final int NO_RESPONDERS_FIXED = "NATS/1.0 503\r\nNats-Subject: \r\n\r\n".length();
+
+    private final ClientConnection connection;
+    private final ProtocolParser parsed;
+    private final Publisher publisher;
+
+    NatsPublisher(ClientConnection connection, ProtocolParser parsed) {
+        this.connection = connection;
+        this.parsed = parsed;
+        this.publisher = connection.publisher;
+    }
+
+    @Override
+    public void accept(byte[] input) {
+        int size = parsed.contentLength();
+        publisher.count(size);
+        Envelope message = publisher.open();
+        if (message == null) {
+            return;
+        }
+        try {
+            message.setSubject(input, parsed.subjectOffset(), parsed.subjectLength(), parsed.subjectHash());
+            message.replySlice().set(input, parsed.replyOffset(), parsed.replyLength());
+            int tail = parsed.isTailCanonical() ? parsed.tailOffset() : -1;
+            message.content().setParsed(input, parsed.contentOffset(), parsed.headerLength(), size, tail);
+            if (parsed.isPayloadInSource()) {
+                message.content().leaveIn(connection.lane.readBuffer());
+            }
+            if ((!MessageTraces.mayAsk(message) || startTrace(message))
+                    && publisher.admit(message) == Publisher.Verdict.ROUTE) {
+                route(message);
+            }
+        } finally {
+            publisher.end(message);
+        }
+    }
+
+    private void route(Envelope message) {
+        ConnectRequest request = connection.request();
+        if (request.pedantic() && !Subjects.isValidLiteral(message.subject())) {
+            connection.send(ErrorText.line(ErrorText.INVALID_PUBLISH));
+        }
+        if (request.verbose()) {
+            connection.send(OK);
+        }
+
+        int receivers = publisher.route(message);
+        if (receivers == 0 && !message.replySlice().isEmpty() && !refuseJetStream(message) && request.noResponders()) {
+            tellNoResponders(message);
+        }
+    }
+
+    /** Only behind routing: an account without JetStream may import the API of another. */
+    private boolean refuseJetStream(Envelope message) {
+        LocalAccount account = publisher.account();
+        if (account.jetStream() != null || !message.subjectSlice().startsWith(API)) {
+            return false;
+        }
+        // An account that imports the account info uses another's JetStream: what it does not import has no responder.
+        if (account.graph().importsService("$JS.API.INFO")) {
+            return false;
+        }
+        byte[] refusal = connection.context.jetStream().refusal(message.subject());
+        if (refusal == null) {
+            return false;
+        }
+        InternalClient client = account.internalClient(ConnectionKind.JETSTREAM);
+        client.publish(message.reply(), null, new byte[0], refusal);
+        client.flush();
+        return true;
+    }
+
+    /** Whether the message goes on; it may have a trace then. */
+    private boolean startTrace(Envelope message) {
+        Peer peer =
+                new Peer(Peer.Kind.CLIENT, connection.id(), connection.request().name());
+        MessageTraces.Verdict verdict =
+                MessageTraces.start(connection.context.node(), message, peer, publisher::mayTraceTo);
+        if (verdict instanceof MessageTraces.Verdict.Denied denied) {
+            connection.refuse(ErrorText.publishDenied(denied.destination()));
+        } else if (verdict instanceof MessageTraces.Verdict.Drop
+                && connection.request().verbose()) {
+            connection.send(OK);
+        }
+        return verdict instanceof MessageTraces.Verdict.Route;
+    }
+
+    private void tellNoResponders(Envelope message) {
+        String reply = message.reply();
+        SubscriptionEntry sub = publisher.account().graph().plainMatch(connection, reply);
+        if (sub == null || sub.claim(true) == Claim.REFUSED) {
+            return;
+        }
+        String subject = message.subject();
+        int size = NO_RESPONDERS_FIXED + subject.length();
+        String line = "HMSG " + reply + " " + sub.sid() + " " + size + " " + size + "\r\nNATS/1.0 503\r\nNats-Subject: "
+                + subject + "\r\n\r\n\r\n";
+        connection.send(line.getBytes(StandardCharsets.ISO_8859_1));
+        if (sub.max() > 0 && sub.delivered() >= sub.max()) {
+            sub.remove();
+        }
+    }
+}
