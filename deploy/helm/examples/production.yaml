@@ -4,7 +4,7 @@ images:
 tls:
   certManager:
     internalIssuer: {kind: Issuer, name: penstock-ca}
-    # It must solve DNS-01: the NATS and WebSocket names have no port 80 for HTTP-01.
+    # It must solve DNS-01: the NATS, WebSocket and MQTT names have no port 80 for HTTP-01.
     publicIssuer: {kind: ClusterIssuer, name: letsencrypt}
 trustedProxies: [10.20.0.0/24]
 console:
@@ -18,6 +18,9 @@ client:
   # docs/operations/kubernetes.md: it can hang NATS clients on AWS.
 websocket:
   host: ws.example.com
+mqtt:
+  enabled: true
+  host: mqtt.example.com
 database:
   host: db.example.com
 keycloak:

@@ -72,6 +72,14 @@ leafnodes:
   service: {type: LoadBalancer, externalTrafficPolicy: Local, annotations: {}}
   proxyProtocol: false
 
+# MQTT clients, over TLS. The WebSocket listener then serves them too, at /mqtt.
+mqtt:
+  enabled: false
+  host: "" # required when enabled
+  port: 8883
+  service: {type: LoadBalancer, externalTrafficPolicy: Local, annotations: {}}
+  proxyProtocol: false
+
 database:
   host: "" # required
   port: 5432

@@ -34,6 +34,7 @@ const ALL_OPTIONS = {
   client: { proxyProtocol: true },
   websocket: { ingress: { enabled: true }, proxyProtocol: false },
   leafnodes: { enabled: true, host: 'leaf.example.com', service: { type: 'NodePort', nodePort: 30422 } },
+  mqtt: { proxyProtocol: true },
   keys: { wrapping: 'transit', transit: { url: 'https://vault.example.com:8200' } },
   broker: {
     jetstream: { encrypted: true, previousKey: true, maxFile: '70GB' },
@@ -204,6 +205,7 @@ test('wrong values are refused by name', async () => {
     [{ broker: { extraEnv: [{ name: 'POD_NAME', value: 'a' }] } }, /broker.extraEnv cannot replace POD_NAME/],
     [{ console: { proxyProtocol: true } }, /console.proxyProtocol needs console.ingress.enabled=false/],
     [{ leafnodes: { enabled: true } }, /leafnodes.host is required/],
+    [{ mqtt: { host: '' } }, /mqtt.host is required/],
     [{ keys: { wrapping: 'transit' } }, /needs keys.transit.url/],
     [{ backup: { claim: 'backups' } }, /exactly one of backup.location and backup.claim/],
     [{ networkPolicy: { metricsFrom: [] } }, /needs Prometheus in networkPolicy.metricsFrom/],
@@ -254,7 +256,7 @@ test('the network policies admit the calls between the pods, and of strangers on
         .flatMap((rule) => rule.ports.map(({ port }) => `${component(to)}:${portOf(to, port)}`));
     });
   const open = reachable(stranger).sort();
-  expect(open).toEqual(['broker:4222', 'broker:9222', 'control-plane:8080']);
+  expect(open).toEqual(['broker:4222', 'broker:8883', 'broker:9222', 'control-plane:8080']);
   const more = all.map((pod) => [
     component(pod),
     reachable(pod)

@@ -117,7 +117,7 @@ test.beforeAll(async ({ browser }) => {
   await routeServices();
   await runUntilReady(PODS);
   useAddresses({
-    ...{ console: CONSOLE, api: `${CONSOLE}/v1`, mail: MAIL_URL, monitor: '', regions: [] },
+    ...{ console: CONSOLE, api: `${CONSOLE}/v1`, mail: MAIL_URL, monitor: '', mqtt: '', regions: [] },
     ...{ client: `tls://${HOSTS.nats}:4222`, websocket: `wss://${HOSTS.nats}:9443`, leaf: `tls://${HOSTS.nats}:7422` },
   });
   // HAProxy checks the pods at its own pace.

@@ -25,6 +25,7 @@ export interface Addresses {
   monitor: string;
   mail: string;
   leaf: string;
+  mqtt: string;
   regions: { name: string; client: string; monitor: string }[];
 }
 

@@ -102,4 +102,7 @@ websocket: 9222
 {{- if .Values.leafnodes.enabled }}
 leafnodes: 7422
 {{- end }}
+{{- if (.Values.mqtt).enabled }}
+mqtt: 8883
+{{- end }}
 {{- end }}

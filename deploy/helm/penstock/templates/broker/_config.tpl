@@ -40,6 +40,13 @@ leafnodes {
   no_advertise: true
 }
 {{- end }}
+{{- if (.Values.mqtt).enabled }}
+
+mqtt {
+  listen: "0.0.0.0:8883"
+  tls { {{ $public }}, timeout: {{ $broker.tlsTimeoutSeconds }} }
+}
+{{- end }}
 {{- $proxied := list }}
 {{- range $name, $port := include "penstock.listeners" . | fromYaml }}
 {{- if (get $.Values $name).proxyProtocol }}

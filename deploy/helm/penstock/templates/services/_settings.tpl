@@ -103,6 +103,9 @@ values:
   {{- if .Values.leafnodes.enabled }}
   PENSTOCK_LEAF_URLS: "tls://{{ .Values.leafnodes.host }}:{{ .Values.leafnodes.port }}"
   {{- end }}
+  {{- if (.Values.mqtt).enabled }}
+  PENSTOCK_MQTT_URLS: "mqtts://{{ .Values.mqtt.host }}:{{ .Values.mqtt.port }}"
+  {{- end }}
   PENSTOCK_JETSTREAM_DOMAIN: {{ .Values.broker.jetstream.domain | quote }}
   PENSTOCK_STREAMS_PRODUCTION_REPLICAS: {{ min 3 .Values.broker.replicas }}
   PENSTOCK_ALERTS_WEBHOOK_DENY: {{ join "," .Values.controlPlane.deniedNetworks | quote }}

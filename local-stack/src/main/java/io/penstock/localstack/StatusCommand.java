@@ -43,13 +43,20 @@ final class StatusCommand implements Callable<Integer> {
 
     /** JSON of one region. */
     record RegionView(
-            String name, String client, String websocket, List<String> leaf, String monitor, List<String> nodes) {
+            String name,
+            String client,
+            String websocket,
+            List<String> leaf,
+            List<String> mqtt,
+            String monitor,
+            List<String> nodes) {
         static RegionView of(Stack stack, Region region) {
             return new RegionView(
                     region.name(),
                     region.clientUrl(),
                     region.websocketUrl(),
                     region.leafUrls(),
+                    region.mqttUrls(),
                     region.monitorUrl(),
                     stack.nodesOf(region).stream().map(Service::name).toList());
         }
@@ -64,6 +71,7 @@ final class StatusCommand implements Callable<Integer> {
             String monitor,
             String mail,
             String leaf,
+            String mqtt,
             String domain,
             List<RegionView> regions,
             List<ServiceView> services) {}
@@ -90,6 +98,7 @@ final class StatusCommand implements Callable<Integer> {
                 stack.monitorUrl(),
                 stack.mailUrl(),
                 stack.leafUrl(),
+                stack.mqttUrl(),
                 Stack.DOMAIN,
                 stack.regions().stream()
                         .map(region -> RegionView.of(stack, region))
@@ -124,10 +133,11 @@ final class StatusCommand implements Callable<Integer> {
                     service.name(), service.state(), service.pid() == null ? "-" : service.pid(), service.log());
         }
         System.out.printf(
-                "%nConsole %s  Clients %s  WebSocket %s  Leaf nodes %s  Monitoring %s  Mail %s%n",
+                "%nConsole %s  Clients %s  WebSocket %s  MQTT %s  Leaf nodes %s  Monitoring %s  Mail %s%n",
                 view.console(),
                 view.client(),
                 view.websocket(),
+                view.mqtt() == null ? "-" : view.mqtt(),
                 view.leaf() == null ? "-" : view.leaf(),
                 view.monitor(),
                 view.mail());

@@ -143,6 +143,7 @@ final class UpCommand implements Callable<Integer> {
                   Mail        %s      where its mails arrive
                   Clients     %s      nats --server … --creds FILE
                   WebSocket   %s
+                  MQTT        %s
                   Leaf nodes  %s      JetStream domain %s
                   Monitoring  %s
                 %s\
@@ -157,6 +158,7 @@ final class UpCommand implements Callable<Integer> {
                 stack.mailUrl(),
                 stack.clientUrl(),
                 stack.websocketUrl(),
+                stack.mqttUrl(),
                 stack.leafUrl(),
                 Stack.DOMAIN,
                 stack.monitorUrl(),

@@ -12,12 +12,12 @@ import org.junit.jupiter.api.Test;
 class PortsTest {
     @Test
     void defaultPortsAreAllDifferent() {
-        assertThat(Ports.defaults(3, 1).byUse().values())
+        assertThat(Ports.defaults(3, 1).completed().byUse().values())
                 .doesNotHaveDuplicates()
-                .hasSize(27);
-        assertThat(Ports.defaults(3, 2).byUse().values())
+                .hasSize(30);
+        assertThat(Ports.defaults(3, 2).completed().byUse().values())
                 .doesNotHaveDuplicates()
-                .hasSize(52);
+                .hasSize(58);
     }
 
     @Test

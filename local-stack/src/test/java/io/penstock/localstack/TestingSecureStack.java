@@ -200,6 +200,7 @@ final class TestingSecureStack implements AutoCloseable {
                 %s
                 websocket {}
                 leafnodes {}
+                mqtt {}
                 """.formatted(BALANCER, tls));
         return new ProcessSpec(
                 List.of(spec.command().getFirst(), "-c", file.toString()), spec.folder(), spec.environment());
@@ -215,6 +216,7 @@ final class TestingSecureStack implements AutoCloseable {
         variables
                 .keySet()
                 .removeAll(List.of("PENSTOCK_CLOCK_MOVABLE", "PENSTOCK_ALERTS_WEBHOOK_ALLOW", "PENSTOCK_SSO_ALLOW"));
+        variables.remove("PENSTOCK_MQTT_URLS");
         variables.replace("PENSTOCK_PUBLIC_URL", consoleUrl());
         variables.replace("QUARKUS_MAILER_HOST", "localhost");
         variables.replace("QUARKUS_MAILER_PORT", Integer.toString(front.smtp()));

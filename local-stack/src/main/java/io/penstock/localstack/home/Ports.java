@@ -47,10 +47,11 @@ public record Ports(
     private static final int DEFAULT_BILLING = 8091;
     private static final int DEFAULT_CONNECTORS = 8092;
     private static final int DEFAULT_LEAF = 7422;
+    private static final int DEFAULT_MQTT = 1883;
     private static final int FIRST_RANDOM = 20_000;
     private static final int LAST_RANDOM = 31_999;
     private static final int OTHERS = 8;
-    private static final int PER_NODE = 7;
+    private static final int PER_NODE = 8;
 
     public Ports {
         connectors = connectors == null ? List.of() : List.copyOf(connectors);
@@ -60,7 +61,7 @@ public record Ports(
 
     /**
      * The ports a person expects: 4222 and on for clients, 7422 and on for leaf nodes, 8222 and on for monitoring, 8080 for
-     * the console.
+     * the console. {@link #completed} chooses the MQTT ports, because an installed Mosquitto often holds 1883.
      *
      * @param nodes in each region
      */
@@ -84,7 +85,14 @@ public record Ports(
     private static List<NodePorts> defaultNodes(int nodes, int regions) {
         return IntStream.range(0, nodes * regions)
                 .mapToObj(i -> new NodePorts(
-                        4222 + i, 9222 + i, 8222 + i, 6222 + i, 6322 + i, DEFAULT_LEAF + i, regions > 1 ? 7222 + i : 0))
+                        4222 + i,
+                        9222 + i,
+                        8222 + i,
+                        6222 + i,
+                        6322 + i,
+                        DEFAULT_LEAF + i,
+                        regions > 1 ? 7222 + i : 0,
+                        0))
                 .toList();
     }
 
@@ -101,8 +109,8 @@ public record Ports(
         List<NodePorts> ofNodes = new ArrayList<>();
         for (int i = OTHERS + regions; i < port.length; i += PER_NODE) {
             int gateway = regions > 1 ? port[i + 6] : 0;
-            ofNodes.add(
-                    new NodePorts(port[i], port[i + 1], port[i + 2], port[i + 3], port[i + 4], port[i + 5], gateway));
+            ofNodes.add(new NodePorts(
+                    port[i], port[i + 1], port[i + 2], port[i + 3], port[i + 4], port[i + 5], gateway, port[i + 7]));
         }
         return new Ports(
                 port[0], port[1], port[2], port[3], port[4], port[5], port[6], port[7], ofWorkers, ofNodes, regions);
@@ -123,7 +131,7 @@ public record Ports(
         return port;
     }
 
-    /** These ports, with free ones for billing, connectors and leaf nodes if an earlier release chose them. */
+    /** These ports, with free ones for billing, connectors, leaf nodes and MQTT if an earlier release chose them. */
     public Ports completed() {
         Set<Integer> taken = new HashSet<>(byUse().values());
         int forBilling = billing == 0 ? choose(DEFAULT_BILLING, taken) : billing;
@@ -133,7 +141,9 @@ public record Ports(
         }
         List<NodePorts> ofNodes = new ArrayList<>();
         for (NodePorts node : nodes) {
-            ofNodes.add(node.leaf() == 0 ? node.withLeaf(choose(DEFAULT_LEAF + ofNodes.size(), taken)) : node);
+            int leaf = node.leaf() == 0 ? choose(DEFAULT_LEAF + ofNodes.size(), taken) : node.leaf();
+            int mqtt = node.mqtt() == 0 ? choose(DEFAULT_MQTT + ofNodes.size(), taken) : node.mqtt();
+            ofNodes.add(node.withLeaf(leaf).withMqtt(mqtt));
         }
         return new Ports(
                 console,
@@ -180,6 +190,7 @@ public record Ports(
             uses.put("routes of " + node, nodes.get(i).routes());
             uses.put("replication of " + node, nodes.get(i).peers());
             uses.put("leaf nodes of " + node, nodes.get(i).leaf());
+            uses.put("MQTT clients of " + node, nodes.get(i).mqtt());
             if (regions > 1) {
                 uses.put("gateways of " + node, nodes.get(i).gateway());
             }

@@ -31,6 +31,14 @@ public record Region(String name, int first, List<NodePorts> nodes) {
                 .toList();
     }
 
+    /** Empty until {@code up} has given the nodes of an earlier release their MQTT ports. */
+    public List<String> mqttUrls() {
+        return nodes.stream()
+                .filter(node -> node.mqtt() != 0)
+                .map(node -> "mqtt://localhost:" + node.mqtt())
+                .toList();
+    }
+
     /** Every node, for the services: any of them will do. */
     public String brokerUrls() {
         return nodes.stream().map(node -> "nats://127.0.0.1:" + node.client()).collect(Collectors.joining(","));

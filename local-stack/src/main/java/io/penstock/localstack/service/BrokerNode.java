@@ -81,7 +81,7 @@ public final class BrokerNode implements Service {
                         folder.resolve("store"),
                         stack.home().data("archive").resolve(region().name()),
                         Stack.DOMAIN,
-                        cluster() + gateway() + leafNodes(),
+                        cluster() + gateway() + leafNodes() + mqtt(),
                         folder.resolve("accounts"),
                         operator,
                         metering());
@@ -146,6 +146,11 @@ public final class BrokerNode implements Service {
                 .map(node -> "\"nats://penstock:%s@127.0.0.1:%d\""
                         .formatted(stack.secrets().cluster(), node.gateway()))
                 .collect(Collectors.joining(", "));
+    }
+
+    /** A node of an earlier release's stack has no MQTT port until the next {@code up}. */
+    private String mqtt() {
+        return ports().mqtt() == 0 ? "" : "mqtt { listen: \"127.0.0.1:" + ports().mqtt() + "\" }\n";
     }
 
     /** A node of an earlier release's stack has no leaf port until the next {@code up}. */

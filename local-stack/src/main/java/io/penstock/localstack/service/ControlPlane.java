@@ -65,6 +65,7 @@ public final class ControlPlane implements Service {
             variables.put(key.apply("CLIENT_URLS"), region.clientUrl());
             variables.put(key.apply("WEBSOCKET_URLS"), region.websocketUrl());
             variables.put(key.apply("LEAF_URLS"), String.join(",", region.leafUrls()));
+            variables.put(key.apply("MQTT_URLS"), String.join(",", region.mqttUrls()));
         }
     }
 

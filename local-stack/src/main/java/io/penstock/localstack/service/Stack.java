@@ -146,6 +146,11 @@ public record Stack(Path root, StackHome home, Ports ports, Secrets secrets) {
         return defaultRegion().monitorUrl();
     }
 
+    /** Null until {@code up} has given the nodes of an earlier release their MQTT ports. */
+    public String mqttUrl() {
+        return defaultRegion().mqttUrls().stream().findFirst().orElse(null);
+    }
+
     /** Null until {@code up} has given the nodes of an earlier release their leaf ports. */
     public String leafUrl() {
         return defaultRegion().leafUrls().stream().findFirst().orElse(null);
