@@ -25,6 +25,7 @@ class ArchitectureTest {
     private static final List<String> LAYERS = List.of(
             "",
             ".node",
+            ".mqtt.node",
             ".region",
             ".cluster",
             ".api.cluster",
@@ -40,6 +41,7 @@ class ArchitectureTest {
             ".api.consumer",
             ".api.request",
             ".host",
+            ".mqtt",
             ".archive",
             ".sourcing",
             ".schedule",
