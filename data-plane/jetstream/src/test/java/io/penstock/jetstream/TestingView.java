@@ -40,6 +40,11 @@ final class TestingView implements Assignments {
     }
 
     @Override
+    public boolean clusterKnowsMqtt() {
+        return clusterUpToDate();
+    }
+
+    @Override
     public boolean clusterArchives() {
         return clusterUpToDate();
     }

@@ -22,8 +22,11 @@ public record VersionRange(int lowest, int highest) {
     /** From this version on, nodes know the schemas of streams and the producer headers. */
     public static final int SCHEMAS = 6;
 
+    /** From this version on, nodes know MQTT sessions. */
+    public static final int MQTT = 7;
+
     /** What this release supports. */
-    public static final VersionRange SUPPORTED = new VersionRange(FIRST, SCHEMAS);
+    public static final VersionRange SUPPORTED = new VersionRange(FIRST, MQTT);
 
     public VersionRange {
         if (lowest < FIRST || highest < lowest || highest > 255) {

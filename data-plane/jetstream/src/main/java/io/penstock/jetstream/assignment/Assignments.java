@@ -53,6 +53,11 @@ public interface Assignments {
         return false;
     }
 
+    /** Whether the cluster version is 7 or later, so that every node knows MQTT sessions. */
+    default boolean clusterKnowsMqtt() {
+        return false;
+    }
+
     /** Whether the cluster version is 6 or later, so that every node knows schemas and the producer headers. */
     default boolean clusterKnowsSchemas() {
         return false;

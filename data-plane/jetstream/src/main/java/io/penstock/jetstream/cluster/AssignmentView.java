@@ -103,6 +103,11 @@ final class AssignmentView implements Assignments {
     }
 
     @Override
+    public boolean clusterKnowsMqtt() {
+        return state.clusterVersion() >= VersionRange.MQTT;
+    }
+
+    @Override
     public boolean clusterArchives() {
         return state.clusterVersion() >= VersionRange.ARCHIVING;
     }

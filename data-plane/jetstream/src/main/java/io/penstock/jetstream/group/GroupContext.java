@@ -77,6 +77,11 @@ public interface GroupContext {
         return !clustered() || assignments().clusterKnowsSchemas();
     }
 
+    /** Whether every node knows MQTT sessions. */
+    default boolean clusterKnowsMqtt() {
+        return !clustered() || assignments().clusterKnowsMqtt();
+    }
+
     boolean isStopped();
 
     /** Whether the node has room for more messages. */

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.mqtt.MqttOutcome;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 
@@ -9,6 +10,7 @@ public sealed interface ApplyResult
                 ApplyResult.Refused,
                 ApplyResult.Stream,
                 ApplyResult.Count,
+                ApplyResult.Mqtt,
                 PublishResult,
                 BatchResult,
                 FastBatchRecord.Results,
@@ -41,6 +43,9 @@ public sealed interface ApplyResult
 
     /** The stream that was created, updated or adopted. */
     record Stream(StreamMachine machine) implements ApplyResult {}
+
+    /** The outcome of a {@link RecordType#MQTT} record. */
+    record Mqtt(MqttOutcome outcome) implements ApplyResult {}
 
     /** How many messages were purged, or the sequence that a consumer was set back to. */
     record Count(long value) implements ApplyResult {}

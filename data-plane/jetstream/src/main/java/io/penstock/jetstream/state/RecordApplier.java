@@ -4,8 +4,12 @@ import io.penstock.jetstream.state.ApplyResult.Status;
 import io.penstock.jetstream.state.archive.ArchiveRecord;
 import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.consumer.ProducerSequences;
+import io.penstock.jetstream.state.mqtt.MqttApplier;
+import io.penstock.jetstream.state.mqtt.MqttOutcome;
+import io.penstock.jetstream.state.mqtt.MqttRecord;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.GoTime;
@@ -37,6 +41,13 @@ public final class RecordApplier {
         return new RecordApplier(false, (_, _) -> {}).apply(type, stream, now, in);
     }
 
+    /** The whole log record for a change to the MQTT sessions of a stream. */
+    public static byte[] encode(long stream, MqttRecord change) {
+        ByteWriter out = new ByteWriter(256).u8(RecordType.MQTT.code()).varint(stream);
+        change.encode(out);
+        return out.toBytes();
+    }
+
     /** @param in at the record's body */
     ApplyResult apply(RecordType type, StreamMachine stream, long now, ByteReader in) {
         if (type == RecordType.DEFERRED) {
@@ -53,6 +64,7 @@ public final class RecordApplier {
                 stream.publishBatch(now, BatchRecord.read(in, type == RecordType.PUBLISH_BATCH));
             case PUBLISH_FAST -> FastBatchRecord.apply(stream, now, in);
             case PUBLISH_ONCE -> publishOnce(stream, now, in);
+            case MQTT -> mqtt(stream, now, MqttRecord.decode(in));
             case SOURCED -> SourcedRecord.apply(stream, now, in);
             case SOURCE_RESET -> SourcedRecord.applyReset(stream, in);
             case SCHEDULED -> ScheduleRecord.apply(stream, now, in);
@@ -98,6 +110,33 @@ public final class RecordApplier {
             case UNFENCE -> stream.unfence(in.varint());
             default -> throw new IllegalStateException("record " + type + " in the wrong place");
         }
+    }
+
+    private ApplyResult mqtt(StreamMachine stream, long now, MqttRecord record) {
+        boolean sweeping = stream.mqtt().sweepUnfinished();
+        stream.messages().touched();
+        MqttOutcome outcome =
+                new MqttApplier(stream.mqtt(), now, message -> enqueue(stream, now, message)).apply(record);
+        if (!sweeping && stream.mqtt().sweepUnfinished()) {
+            stream.listener().cleanupDeferred();
+        }
+        return new ApplyResult.Mqtt(outcome);
+    }
+
+    private MqttOutcome enqueue(StreamMachine stream, long now, MqttRecord.Message message) {
+        int payload = message.offset() + message.headersLength();
+        stream.publish(
+                now,
+                message.subject(),
+                message.bytes(),
+                message.offset(),
+                message.headersLength(),
+                payload,
+                message.end() - payload,
+                published);
+        return published.error == null
+                ? new MqttOutcome.Published(published.sequence, published.duplicate)
+                : new MqttOutcome.Refused(published.error);
     }
 
     private PublishResult publishOnce(StreamMachine stream, long now, ByteReader in) {

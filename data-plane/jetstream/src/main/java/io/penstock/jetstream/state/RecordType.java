@@ -77,7 +77,9 @@ public enum RecordType {
     /** Changes the map of archived objects. Needs cluster version 5. Body: see {@code ArchiveRecord}. */
     ARCHIVE(41),
     /** Replaces the stream's schemas. Needs cluster version 6. Body: expected generation, generation, bundle. */
-    SCHEMAS(42);
+    SCHEMAS(42),
+    /** Changes the MQTT sessions of a queue. Needs cluster version 7. Body: see {@code MqttRecord}. */
+    MQTT(43);
 
     private static final RecordType[] BY_CODE = new RecordType[64];
 
@@ -108,7 +110,8 @@ public enum RecordType {
                     CONSUMER_OPS,
                     SOURCED,
                     SCHEDULED,
-                    PUBLISH_ONCE -> true;
+                    PUBLISH_ONCE,
+                    MQTT -> true;
             default -> false;
         };
     }

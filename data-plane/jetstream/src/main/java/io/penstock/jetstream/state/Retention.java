@@ -108,6 +108,10 @@ final class Retention {
             if (left == 0) {
                 return false;
             }
+            if (stream.hasMqtt()) {
+                stream.mqtt().discarding(store.state().firstSequence());
+                stream.touched();
+            }
             stream.remove(store.state().firstSequence(), null, false);
             stream.events().discarded();
         }
@@ -151,9 +155,10 @@ final class Retention {
 
     // --- interest -------------------------------------------------------------------------------------------------
 
-    /** Whether some consumer waits for messages on this subject. */
+    /** Whether some consumer or MQTT session waits for messages on this subject. */
     boolean hasInterest(String subject) {
-        return consumers.byFilter().anyMatching(subject, _ -> true);
+        return consumers.byFilter().anyMatching(subject, _ -> true)
+                || (stream.hasMqtt() && stream.mqtt().needs(Long.MAX_VALUE, subject));
     }
 
     /** A consumer is done with a message. */
@@ -173,6 +178,10 @@ final class Retention {
     }
 
     private void removeUnlessNeeded(long sequence) {
+        if (stream.hasMqtt()) {
+            // The sessions alone decide what an MQTT queue keeps.
+            return;
+        }
         searches.finishFor(sequence);
         Predicate<ConsumerState> needs = consumer -> consumer.needs(sequence);
         if (consumers.byFilter().anyUnfiltered(needs)) {
@@ -214,7 +223,9 @@ final class Retention {
 
     private void sweep() {
         RetentionPolicy policy = stream.config().retention();
-        if (policy == RetentionPolicy.LIMITS || (policy == RetentionPolicy.WORKQUEUE && consumers.size() == 0)) {
+        if (policy == RetentionPolicy.LIMITS
+                || stream.hasMqtt()
+                || (policy == RetentionPolicy.WORKQUEUE && consumers.size() == 0)) {
             sweepFrom = 0;
         } else if (consumers.size() == 0) {
             sweepFrom = 0;
@@ -257,6 +268,11 @@ final class Retention {
         return trimAfter != null || trimming || sweepFrom > 0;
     }
 
+    /** Whether a {@link RecordType#CLEANUP} has messages to check. The sweep of an MQTT queue moves with it unfinished. */
+    boolean cleanupDue() {
+        return unfinished() || (stream.hasMqtt() && stream.mqtt().sweepUnfinished());
+    }
+
     void finish() {
         while (unfinished()) {
             slice(true);
@@ -265,6 +281,9 @@ final class Retention {
 
     void slice() {
         slice(false);
+        if (stream.hasMqtt()) {
+            stream.mqtt().sweep(SLICE);
+        }
     }
 
     /** The limit per subject comes first, then the other limits, then interest. */

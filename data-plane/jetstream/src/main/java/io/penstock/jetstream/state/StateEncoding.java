@@ -37,17 +37,24 @@ record StateEncoding(
     /** The stream's schemas, then the number of an earlier format and what that format has behind the checksum. */
     private static final int SCHEMAS_FORMAT = 5;
 
+    /** The MQTT sessions, then the number and the fields of an earlier format. */
+    private static final int MQTT_FORMAT = 6;
+
     static int readFormat(long stream, ByteReader in) {
         int format = in.u8();
-        if (format < FIRST_FORMAT || format > SCHEMAS_FORMAT) {
+        if (format < FIRST_FORMAT || format > MQTT_FORMAT) {
             throw new IllegalStateException("checkpoint of stream " + stream + " has format " + format
-                    + ", this version reads format " + SCHEMAS_FORMAT + "; start the version that wrote it");
+                    + ", this version reads format " + MQTT_FORMAT + "; start the version that wrote it");
         }
         return format;
     }
 
     /** The oldest format that holds the present state. */
     int checkpointFormat(boolean withMessages) {
+        return messages.hasMqtt() ? MQTT_FORMAT : formatWithoutMqtt(withMessages);
+    }
+
+    private int formatWithoutMqtt(boolean withMessages) {
         return schemas.exists() ? SCHEMAS_FORMAT : formatWithoutSchemas(withMessages);
     }
 
@@ -59,6 +66,13 @@ record StateEncoding(
     }
 
     Consumer<ByteWriter> freezeCheckpoint(int format, boolean withMessages) {
+        if (format == MQTT_FORMAT) {
+            int inner = formatWithoutMqtt(withMessages);
+            return messages.mqtt()
+                    .freeze()
+                    .andThen(out -> out.u8(inner))
+                    .andThen(freezeCheckpoint(inner, withMessages));
+        }
         if (format == SCHEMAS_FORMAT) {
             int inner = formatWithoutSchemas(withMessages);
             return schemas.freeze().andThen(out -> out.u8(inner)).andThen(freezeCheckpoint(inner, withMessages));
@@ -71,6 +85,11 @@ record StateEncoding(
     }
 
     void decodeCheckpoint(int format, ByteReader in, boolean withMessages) {
+        if (format == MQTT_FORMAT) {
+            messages.mqtt().decode(in);
+            decodeCheckpoint(in.u8(), in, withMessages);
+            return;
+        }
         if (format == SCHEMAS_FORMAT) {
             schemas.decode(in);
             decodeCheckpoint(in.u8(), in, withMessages);

@@ -15,7 +15,8 @@ import io.penstock.storage.StreamStore;
  * <pre>
  *   first sequence | last sequence | last time | ranges | (from, length)* missing between first and last
  *   | configuration, consumers, message ids and ends of life | whether limits may be exceeded, absent for no
- *   | the {@link FeatureState}, absent while it is empty and last | the schemas, absent if never set
+ *   | the {@link FeatureState}, absent while it is empty and last | the schemas, absent if never set and last
+ *   | the MQTT sessions, absent in other streams than a queue
  * </pre>
  */
 public final class StreamCopy {
@@ -53,15 +54,20 @@ public final class StreamCopy {
     }
 
     private static boolean hasFeatures(StreamMachine stream) {
-        return !stream.features().isEmpty() || stream.schemas().exists();
+        return !stream.features().isEmpty()
+                || stream.schemas().exists()
+                || stream.messages().hasMqtt();
     }
 
     static byte[] withFeatures(ByteWriter out, StreamMachine stream) {
         if (hasFeatures(stream)) {
             stream.features().freeze().accept(out);
         }
-        if (stream.schemas().exists()) {
+        if (stream.schemas().exists() || stream.messages().hasMqtt()) {
             stream.schemas().freeze().accept(out);
+        }
+        if (stream.messages().hasMqtt()) {
+            stream.mqtt().freeze().accept(out);
         }
         return out.toBytes();
     }
@@ -120,6 +126,9 @@ public final class StreamCopy {
         }
         if (in.hasMore()) {
             stream.schemas().decode(in);
+        }
+        if (in.hasMore()) {
+            stream.mqtt().decode(in);
         }
         stream.adopt(new ByteReader(whole));
         if (mayExceedLimits) {

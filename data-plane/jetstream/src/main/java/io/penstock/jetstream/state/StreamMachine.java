@@ -8,6 +8,7 @@ import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.jetstream.state.index.LostSequences;
 import io.penstock.jetstream.state.index.SequenceBitmap;
+import io.penstock.jetstream.state.mqtt.MqttSessionTable;
 import io.penstock.jetstream.state.schema.StoredSchemas;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.SubjectFilter;
@@ -189,12 +190,12 @@ public final class StreamMachine implements Checkpointed {
 
     /** Whether a deferred removal waits for {@link RecordType#CLEANUP} records. */
     public boolean cleanupUnfinished() {
-        return retention.unfinished();
+        return retention.cleanupDue();
     }
 
     /** When a {@link RecordType#CLEANUP} is due: 0 for at once, {@link Long#MAX_VALUE} for never. */
     public long nextCleanup() {
-        if (retention.unfinished()) {
+        if (retention.cleanupDue()) {
             return 0;
         }
         return dedupe.held() < IDS_WORTH_A_RECORD
@@ -220,6 +221,10 @@ public final class StreamMachine implements Checkpointed {
 
     public StoredSchemas schemas() {
         return schemas;
+    }
+
+    public MqttSessionTable mqtt() {
+        return messages.mqtt();
     }
 
     public ArchiveMap archive() {
@@ -456,7 +461,7 @@ public final class StreamMachine implements Checkpointed {
         long sum = messages.rolling() * 31 + state.messages();
         sum = (sum * 31 + state.bytes()) * 31 + state.firstSequence();
         sum = (sum * 31 + state.lastSequence()) * 31 + state.subjects();
-        sum = (sum * 31 + version()) * 31 + phase().code();
+        sum = (sum * 31 + version()) * 31 + phase().code() + (messages.hasMqtt() ? mqtt().digest() : 0);
         return consumers.digest(features().digest(archive().digest(schemas.digest(sum))));
     }
 
@@ -519,6 +524,7 @@ public final class StreamMachine implements Checkpointed {
                 + lost().memoryBytes()
                 + archive().memoryBytes()
                 + schemas.bundle().length
+                + (messages.hasMqtt() ? mqtt().memoryBytes() : 0)
                 + features().memoryBytes();
         long ofConsumers =
                 consumers.memoryBytes() + (long) consumers.size() * ENCODED_CONSUMER_BYTES + searches.memoryBytes();
@@ -528,6 +534,7 @@ public final class StreamMachine implements Checkpointed {
     /** Estimates the length of {@link #encodeWhole} and of the features' state. */
     long encodedBytes() {
         long notEncoded = store.memoryBytes() + archive().memoryBytes();
+        notEncoded += messages.hasMqtt() ? mqtt().memoryBytes() - mqtt().encodedBytes() : 0;
         return memoryBytes() - notEncoded - dedupe.memoryBytes() + dedupe.encodedBytes();
     }
 

@@ -6,6 +6,7 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.index.ExpiryIndex;
 import io.penstock.jetstream.state.index.LostSequences;
+import io.penstock.jetstream.state.mqtt.MqttSessionTable;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.InvalidTransformException;
@@ -45,6 +46,10 @@ final class StreamMessages {
     private final FeatureState features = new FeatureState();
     private final ScheduleIndex schedules = features.schedules();
     private Map<String, Source> sources = Map.of();
+
+    /** Null in all streams but MQTT queues. */
+    private MqttSessionTable mqtt;
+
     private StreamConfig config;
     private SubjectTransform transform;
     private StreamEvents events = StreamEvents.NONE;
@@ -297,6 +302,17 @@ final class StreamMessages {
 
     ArchiveMap archive() {
         return archive;
+    }
+
+    MqttSessionTable mqtt() {
+        if (mqtt == null) {
+            mqtt = new MqttSessionTable(store, (subject, sequence) -> remove(sequence, subject, false));
+        }
+        return mqtt;
+    }
+
+    boolean hasMqtt() {
+        return mqtt != null && mqtt.exists();
     }
 
     FeatureState features() {

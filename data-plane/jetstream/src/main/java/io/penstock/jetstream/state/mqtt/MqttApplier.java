@@ -1,0 +1,270 @@
+package io.penstock.jetstream.state.mqtt;
+
+import io.penstock.jetstream.state.mqtt.MqttOutcome.Change;
+import io.penstock.jetstream.state.mqtt.MqttOutcome.Status;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** Applies one {@link MqttRecord} to a queue's sessions, at the record's time. */
+public final class MqttApplier {
+    public static final int MAX_EXPIRED_PER_RECORD = 128;
+
+    /** With this many unpublished wills, a connection that brings another is refused. */
+    public static final int MAX_DUE_WILLS = MqttSessionTable.MAX_SESSIONS;
+
+    /** Messages that a record checks when it ends a subscription. Cleanup records check the rest. */
+    private static final int MAX_SWEPT_PER_RECORD = 16;
+
+    private final MqttSessionTable table;
+    private final long now;
+    private final Function<MqttRecord.Message, MqttOutcome> queue;
+
+    /** @param queue stores a message, and returns {@code Published} or {@code Refused} */
+    public MqttApplier(MqttSessionTable table, long now, Function<MqttRecord.Message, MqttOutcome> queue) {
+        this.table = table;
+        this.now = now;
+        this.queue = queue;
+    }
+
+    public MqttOutcome apply(MqttRecord record) {
+        boolean sweeping = table.sweepUnfinished();
+        MqttOutcome outcome = switch (record) {
+            case MqttRecord.OfSession change -> change(change);
+            case MqttRecord.Attach attach -> attach(attach);
+            case MqttRecord.QueueWill will -> queueWill(will);
+            case MqttRecord.WillDone done -> table.removeWill(done.will()) ? Status.DONE : Status.STALE;
+            case MqttRecord.Expire _ -> expire();
+            case MqttRecord.Remove remove -> remove(table.session(remove.clientId()));
+            case MqttRecord.Dropped dropped -> {
+                table.countDropped(dropped.reason(), dropped.count(), now);
+                yield Status.DONE;
+            }
+        };
+        if (!sweeping) {
+            table.sweep(MAX_SWEPT_PER_RECORD);
+        }
+        return outcome;
+    }
+
+    private MqttOutcome change(MqttRecord.OfSession record) {
+        MqttSessionState session = table.get(record.session());
+        if (session == null
+                || session.epoch() != record.epoch()
+                || (session.owner() == null && !(record instanceof MqttRecord.Progress))) {
+            return Status.STALE;
+        }
+        return switch (record) {
+            case MqttRecord.Publish publish -> publish(session, publish);
+            case MqttRecord.Release release -> release(session, release.packetId());
+            case MqttRecord.Subscribe subscribe -> subscribe(session, subscribe);
+            case MqttRecord.Unsubscribe unsubscribe -> unsubscribe(session, unsubscribe.filters());
+            case MqttRecord.Progress progress -> {
+                table.progress(session, progress.steps());
+                yield Status.DONE;
+            }
+            case MqttRecord.Detach detach -> {
+                detach(session, detach.publishWill(), detach.expirySeconds());
+                yield Status.DONE;
+            }
+            case MqttRecord.DropWill _ -> {
+                table.attach(session, session.attachment().withoutWill());
+                yield Status.DONE;
+            }
+        };
+    }
+
+    // --- connections ----------------------------------------------------------------------------------------------
+
+    private MqttOutcome attach(MqttRecord.Attach record) {
+        MqttSessionState before = table.session(record.clientId());
+        if (before != null && record.owner().equals(before.owner())) {
+            return attached(before);
+        }
+        if (before != null && record.owner().equals(before.attachment().displaced())) {
+            return Status.STALE;
+        }
+        if ((before == null && isFull(record.maxSessions()))
+                || (record.will().length > 0 && table.dueWills().size() >= MAX_DUE_WILLS)) {
+            return Status.LIMIT;
+        }
+        MqttOwner displaced = before == null ? null : before.owner();
+        if (before != null) {
+            vacate(before, record.cleanStart());
+        }
+        MqttSessionState kept = table.session(record.clientId());
+        MqttAttachment attachment = new MqttAttachment(
+                table.nextId(),
+                record.owner(),
+                displaced,
+                kept != null,
+                now,
+                record.expirySeconds(),
+                record.will(),
+                record.willDelaySeconds(),
+                record.details());
+        if (kept != null) {
+            return attached(table.attach(kept, attachment));
+        }
+        MqttSessionState created = new MqttSessionState(attachment.epoch(), record.clientId(), false, attachment);
+        table.add(created);
+        return attached(created);
+    }
+
+    /** Makes way for a new connection. A will whose delay has not passed is left for that connection to replace. */
+    private void vacate(MqttSessionState session, boolean cleanStart) {
+        if (cleanStart) {
+            end(session);
+        } else if (session.owner() != null) {
+            detach(session, true, -1);
+        } else {
+            applyDeadline(session);
+        }
+    }
+
+    private static MqttOutcome attached(MqttSessionState session) {
+        return new MqttOutcome.Attached(
+                session, session.attachment().resumed(), session.attachment().displaced());
+    }
+
+    private boolean isFull(int maxSessions) {
+        return table.sessionCount() + table.groupCount() >= Math.min(maxSessions, MqttSessionTable.MAX_SESSIONS);
+    }
+
+    private void detach(MqttSessionState session, boolean publishWill, long expirySeconds) {
+        MqttAttachment last =
+                publishWill ? session.attachment() : session.attachment().withoutWill();
+        applyDeadline(table.attach(session, last.ended(now, expirySeconds < 0 ? last.expirySeconds() : expirySeconds)));
+    }
+
+    private MqttOutcome expire() {
+        for (int left = MAX_EXPIRED_PER_RECORD; left > 0 && table.nextDeadline() <= now; left--) {
+            applyDeadline(table.firstDue());
+        }
+        return Status.DONE;
+    }
+
+    private void applyDeadline(MqttSessionState session) {
+        if (session.attachment().expiresAt() <= now) {
+            end(session);
+        } else if (session.attachment().deadline() <= now) {
+            makeWillDue(session);
+            table.attach(session, session.attachment().withoutWill());
+        }
+    }
+
+    private MqttOutcome remove(MqttSessionState session) {
+        if (session == null) {
+            return Status.STALE;
+        }
+        end(session);
+        return new MqttOutcome.Removed(session);
+    }
+
+    private void end(MqttSessionState session) {
+        makeWillDue(session);
+        table.remove(session);
+        removeEmptyGroups(session.subscriptions());
+    }
+
+    private void makeWillDue(MqttSessionState session) {
+        if (session.attachment().will().length > 0) {
+            table.putWill(new MqttDueWill(table.nextId(), session.attachment().will(), 0));
+        }
+    }
+
+    // --- subscriptions --------------------------------------------------------------------------------------------
+
+    private MqttOutcome subscribe(MqttSessionState session, MqttRecord.Subscribe record) {
+        Map<String, MqttSubscription> next = byFilter(session);
+        List<Change> changes = new ArrayList<>();
+        long start = table.lastSequence() + 1;
+        for (MqttSubscription wanted : record.subscriptions()) {
+            MqttSubscription old = next.get(wanted.filter());
+            boolean newGroup = wanted.shared() && table.group(wanted.filter()) == null;
+            if ((old == null && next.size() >= MqttSessionState.MAX_FILTERS)
+                    || (newGroup && isFull(record.maxSessions()))) {
+                changes.add(Change.LIMIT);
+                continue;
+            }
+            if (newGroup) {
+                createGroup(wanted, start);
+            }
+            next.put(wanted.filter(), wanted.startingAt(old != null && old.qos() > 0 ? old.start() : start));
+            changes.add(old == null ? Change.ADDED : Change.REPLACED);
+        }
+        table.subscribe(session, List.copyOf(next.values()));
+        removeEmptyGroups(record.subscriptions());
+        return new MqttOutcome.Filters(changes);
+    }
+
+    private MqttOutcome unsubscribe(MqttSessionState session, List<String> filters) {
+        List<MqttSubscription> before = session.subscriptions();
+        Map<String, MqttSubscription> next = byFilter(session);
+        List<Change> changes = new ArrayList<>();
+        filters.forEach(filter -> changes.add(next.remove(filter) == null ? Change.ABSENT : Change.REMOVED));
+        table.subscribe(session, List.copyOf(next.values()));
+        removeEmptyGroups(before);
+        return new MqttOutcome.Filters(changes);
+    }
+
+    private static Map<String, MqttSubscription> byFilter(MqttSessionState session) {
+        Map<String, MqttSubscription> subscriptions = new LinkedHashMap<>();
+        session.subscriptions().forEach(each -> subscriptions.put(each.filter(), each));
+        return subscriptions;
+    }
+
+    private void createGroup(MqttSubscription member, long start) {
+        long id = table.nextId();
+        MqttSessionState group = new MqttSessionState(id, member.filter(), true, MqttAttachment.ofGroup(id, now));
+        group.subscribe(List.of(new MqttSubscription(member.filter(), member.patterns(), 1, false, false, 0, start)));
+        table.add(group);
+    }
+
+    private void removeEmptyGroups(List<MqttSubscription> candidates) {
+        for (MqttSubscription subscription : candidates) {
+            MqttSessionState group = table.group(subscription.filter());
+            if (group != null && !table.hasMembers(group.name())) {
+                table.remove(group);
+            }
+        }
+    }
+
+    // --- messages -------------------------------------------------------------------------------------------------
+
+    private MqttOutcome publish(MqttSessionState session, MqttRecord.Publish record) {
+        MqttOutcome repeated = session.inbound.repeated(record.epoch(), record.number(), record.packetId());
+        MqttOutcome outcome = repeated != null ? repeated : queue.apply(record.message());
+        if (outcome instanceof MqttOutcome.Published published) {
+            table.edit(
+                    session,
+                    changed -> changed.inbound.accepted(
+                            record.epoch(), record.number(), record.packetId(), published.sequence()));
+        }
+        return outcome;
+    }
+
+    private MqttOutcome release(MqttSessionState session, int packetId) {
+        int before = session.openPacketIds();
+        int after = table.edit(session, changed -> changed.inbound.release(packetId))
+                .openPacketIds();
+        return after < before ? Status.DONE : Status.NOT_OPEN;
+    }
+
+    private MqttOutcome queueWill(MqttRecord.QueueWill record) {
+        MqttDueWill will = table.dueWill(record.will());
+        if (will == null) {
+            return Status.STALE;
+        }
+        if (will.sequence() != 0) {
+            return new MqttOutcome.Published(will.sequence(), true);
+        }
+        MqttOutcome outcome = queue.apply(record.message());
+        if (outcome instanceof MqttOutcome.Published published) {
+            table.putWill(new MqttDueWill(will.id(), will.message(), published.sequence()));
+        }
+        return outcome;
+    }
+}

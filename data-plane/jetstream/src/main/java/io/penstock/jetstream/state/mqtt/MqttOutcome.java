@@ -1,0 +1,48 @@
+package io.penstock.jetstream.state.mqtt;
+
+import io.penstock.protocol.jetstream.ApiError;
+import java.util.List;
+
+/** The result of applying an {@link MqttRecord}. */
+public sealed interface MqttOutcome {
+    enum Status implements MqttOutcome {
+        DONE,
+        /** The packet id to release was not open. */
+        NOT_OPEN,
+        /** The session or will is gone, or the connection no longer owns it. Nothing changed. */
+        STALE,
+        /** There are too many sessions or unpublished wills, or the publish was refused when it first came. */
+        LIMIT
+    }
+
+    /** The queue did not take the message, and its packet id stays free. */
+    record Refused(ApiError error) implements MqttOutcome {}
+
+    /**
+     * @param present whether an earlier session was resumed
+     * @param displaced the connection that was taken over, or null
+     */
+    record Attached(MqttSessionState session, boolean present, MqttOwner displaced) implements MqttOutcome {}
+
+    /** @param session as it was last; its owner has to be closed */
+    record Removed(MqttSessionState session) implements MqttOutcome {}
+
+    /** What happened to each filter of a SUBSCRIBE or UNSUBSCRIBE. */
+    record Filters(List<Change> changes) implements MqttOutcome {}
+
+    enum Change {
+        ADDED,
+        REPLACED,
+        REMOVED,
+        ABSENT,
+        /** The session has too many filters, or the account has no room for another shared group. */
+        LIMIT
+    }
+
+    /**
+     * @param sequence in the queue, even if no session needs the message. Repeats at QoS 2 and of a will get the same
+     *     one, and a repeated request at QoS 1 gets 0.
+     * @param duplicate whether the client had sent this QoS 2 packet before, or the will was already queued
+     */
+    record Published(long sequence, boolean duplicate) implements MqttOutcome {}
+}

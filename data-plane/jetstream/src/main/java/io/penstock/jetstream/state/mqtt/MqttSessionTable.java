@@ -1,0 +1,371 @@
+package io.penstock.jetstream.state.mqtt;
+
+import io.penstock.jetstream.state.index.LongTable;
+import io.penstock.jetstream.state.index.SortedPages;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.storage.StreamStore;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
+
+/**
+ * The sessions, shared groups and due wills of one queue, with their indexes and running totals. {@link MqttApplier}
+ * changes it. Owned by the group's loop.
+ */
+public final class MqttSessionTable {
+    /** Sessions and shared groups together. */
+    public static final int MAX_SESSIONS = 100_000;
+
+    private static final int DROP_WIDTH = 3;
+
+    private final SortedPages<String, MqttSessionState> sessions = new SortedPages<>(MqttSessionState::name);
+    private final SortedPages<String, MqttSessionState> groups = new SortedPages<>(MqttSessionState::name);
+    private final SortedPages<Long, MqttDueWill> wills = new SortedPages<>(MqttDueWill::id);
+
+    /** The count and the last time for each reason. */
+    private final LongTable drops = LongTable.ofWidth(DROP_WIDTH);
+
+    private final Map<Long, MqttSessionState> byId = new HashMap<>();
+    private final Map<String, Set<Long>> byNode = new TreeMap<>();
+    private final Map<String, Set<Long>> members = new HashMap<>();
+    private final LongTable deadlines = LongTable.ofPairs();
+    private final QueueInterest interest = new QueueInterest();
+    private final StreamStore store;
+    private final QueueSweep sweep;
+
+    /** The last number that was given out as an id or an epoch. */
+    private long lastId;
+
+    private int snapshots;
+    private long memoryBytes;
+    private long encodedBytes;
+    private long digest;
+
+    /** @param remover removes a message from the queue, given its subject and sequence */
+    public MqttSessionTable(StreamStore store, ObjLongConsumer<String> remover) {
+        this.store = store;
+        this.sweep = new QueueSweep(store, interest, remover);
+    }
+
+    // --- reading --------------------------------------------------------------------------------------------------
+
+    /** The session or group with this id, or null. */
+    public MqttSessionState get(long id) {
+        return byId.get(id);
+    }
+
+    public MqttSessionState session(String clientId) {
+        return sessions.get(clientId);
+    }
+
+    /** The group of a whole {@code $share/} filter, or null. It exists while it has members. */
+    public MqttSessionState group(String filter) {
+        return groups.get(filter);
+    }
+
+    public int sessionCount() {
+        return sessions.size();
+    }
+
+    public int groupCount() {
+        return groups.size();
+    }
+
+    public int connectedCount() {
+        return byNode.values().stream().mapToInt(Set::size).sum();
+    }
+
+    /** The sessions by client id, from this one on. Valid until the next record. */
+    public Iterator<MqttSessionState> sessionsFrom(String clientId) {
+        return sessions.from(clientId);
+    }
+
+    /** The nodes that own a session. */
+    public List<String> nodes() {
+        return List.copyOf(byNode.keySet());
+    }
+
+    /** The ids of the sessions that a node owns, in rising order. */
+    public List<Long> ownedBy(String node) {
+        return byNode.containsKey(node) ? List.copyOf(byNode.get(node)) : List.of();
+    }
+
+    /** When {@link MqttRecord.Expire} has work, in the log's time; {@link Long#MAX_VALUE} for never. */
+    public long nextDeadline() {
+        return deadlines.isEmpty() ? Long.MAX_VALUE : deadlines.get(deadlines.first(), 0);
+    }
+
+    /** The due wills, oldest first. Valid until the next record. */
+    public Collection<MqttDueWill> dueWills() {
+        return Collections.unmodifiableCollection(wills);
+    }
+
+    public MqttDueWill dueWill(long id) {
+        return wills.get(id);
+    }
+
+    public long dropped(MqttDrop reason) {
+        return dropColumn(reason, 1);
+    }
+
+    /** When a message was last dropped for this reason, in nanoseconds since 1970; 0 for never. */
+    public long droppedAt(MqttDrop reason) {
+        return dropColumn(reason, 2);
+    }
+
+    private long dropColumn(MqttDrop reason, int column) {
+        int at = drops.find(reason.code);
+        return at == LongTable.NONE ? 0 : drops.get(at, column);
+    }
+
+    // --- retention ------------------------------------------------------------------------------------------------
+
+    /** Whether any session or group needs this message. */
+    public boolean needs(long sequence, String subject) {
+        return interest.needs(sequence, subject);
+    }
+
+    /** Counts a message that a limit is about to remove, if it is still needed. */
+    public void discarding(long sequence) {
+        if (needs(sequence, store.subjectOf(sequence))) {
+            countDropped(MqttDrop.QUEUE_FULL, 1, store.state().lastTimestampNanos());
+        }
+    }
+
+    /** Whether the queue may hold messages of subscriptions that have ended. */
+    public boolean sweepUnfinished() {
+        return sweep.unfinished();
+    }
+
+    /** Checks the next of those messages. */
+    public void sweep(int messages) {
+        sweep.slice(messages);
+    }
+
+    // --- changing -------------------------------------------------------------------------------------------------
+
+    long nextId() {
+        return ++lastId;
+    }
+
+    long lastSequence() {
+        return store.state().lastSequence();
+    }
+
+    MqttSessionState firstDue() {
+        return get(deadlines.get(deadlines.first(), 1));
+    }
+
+    boolean hasMembers(String group) {
+        return members.containsKey(group);
+    }
+
+    void countDropped(MqttDrop reason, long count, long now) {
+        long total = dropped(reason) + count;
+        int at = drops.add(reason.code);
+        drops.set(at, 1, total);
+        drops.set(at, 2, now);
+    }
+
+    void putWill(MqttDueWill will) {
+        removeWill(will.id());
+        wills.put(will);
+        total(will, 1);
+    }
+
+    boolean removeWill(long id) {
+        MqttDueWill will = wills.removeKey(id);
+        if (will != null) {
+            total(will, -1);
+        }
+        return will != null;
+    }
+
+    void add(MqttSessionState session) {
+        put(session);
+        total(session, 1);
+        indexAttachment(session, true);
+        indexSubscriptions(session, true);
+        countInFlight(session, 1);
+    }
+
+    void remove(MqttSessionState session) {
+        (session.isGroup() ? groups : sessions).removeKey(session.name());
+        byId.remove(session.id());
+        total(session, -1);
+        indexAttachment(session, false);
+        indexSubscriptions(session, false);
+        sweep.request(Math.min(countInFlight(session, -1), session.nextSequence()));
+    }
+
+    /** Returns the first sequence that it counted. */
+    private long countInFlight(MqttSessionState session, int change) {
+        long first = Long.MAX_VALUE;
+        for (MqttStep step : session.inFlight()) {
+            if (step.kind() != MqttStep.Kind.RECEIVED) {
+                interest.countInFlight(step.sequence(), change);
+                first = Math.min(first, step.sequence());
+            }
+        }
+        return first;
+    }
+
+    MqttSessionState attach(MqttSessionState before, MqttAttachment next) {
+        return edit(before, session -> {
+            indexAttachment(session, false);
+            if (next.epoch() != session.epoch()) {
+                session.inbound.restartNumbers();
+            }
+            session.attachment = next;
+            indexAttachment(session, true);
+        });
+    }
+
+    void subscribe(MqttSessionState before, List<MqttSubscription> next) {
+        edit(before, session -> {
+            Map<String, MqttSubscription> ended = new HashMap<>();
+            session.queued().forEach(each -> ended.put(each.filter(), each));
+            indexSubscriptions(session, false);
+            session.subscribe(next);
+            indexSubscriptions(session, true);
+            for (MqttSubscription each : session.queued()) {
+                ended.computeIfPresent(each.filter(), (_, old) -> old.start() == each.start() ? null : old);
+            }
+            ended.values().forEach(each -> sweep.request(session.nextSequence(each)));
+        });
+    }
+
+    void progress(MqttSessionState before, List<MqttStep> steps) {
+        long last = lastSequence();
+        edit(before, session -> {
+            long cursor = session.cursor();
+            for (MqttStep step : steps) {
+                if (step.sequence() <= last) {
+                    interest.countInFlight(step.sequence(), session.take(step));
+                }
+            }
+            interest.cursorMoved(session, cursor);
+        });
+        steps.forEach(step -> sweep.removeUnlessNeeded(step.sequence()));
+    }
+
+    /** Changes a session and returns its object, which is a copy if a snapshot holds the old one. */
+    MqttSessionState edit(MqttSessionState before, Consumer<MqttSessionState> change) {
+        assert before == get(before.id()) : "session was replaced";
+        MqttSessionState session = before;
+        if (before.snapshot != snapshots) {
+            session = new MqttSessionState(before);
+            put(session);
+        }
+        total(session, -1);
+        change.accept(session);
+        total(session, 1);
+        return session;
+    }
+
+    private void put(MqttSessionState session) {
+        session.snapshot = snapshots;
+        (session.isGroup() ? groups : sessions).put(session);
+        byId.put(session.id(), session);
+    }
+
+    private void indexAttachment(MqttSessionState session, boolean add) {
+        if (session.owner() != null) {
+            index(byNode, session.owner().node(), session.id(), add);
+        } else if (session.attachment.deadline() != Long.MAX_VALUE) {
+            int at = deadlines.add(session.attachment.deadline(), session.id());
+            if (!add) {
+                deadlines.remove(at);
+            }
+        }
+    }
+
+    private void indexSubscriptions(MqttSessionState session, boolean add) {
+        if (add) {
+            interest.add(session);
+        } else {
+            interest.remove(session);
+        }
+        for (MqttSubscription subscription : session.subscriptions()) {
+            if (subscription.shared() && !session.isGroup()) {
+                index(members, subscription.filter(), session.id(), add);
+            }
+        }
+    }
+
+    private static void index(Map<String, Set<Long>> index, String key, long id, boolean add) {
+        Set<Long> ids = index.computeIfAbsent(key, _ -> new TreeSet<>());
+        if (add) {
+            ids.add(id);
+        } else if (ids.remove(id) && ids.isEmpty()) {
+            index.remove(key);
+        }
+    }
+
+    private void total(MqttSessionState session, int sign) {
+        memoryBytes += sign * session.memoryBytes();
+        encodedBytes += sign * session.encodedBytes();
+        digest += sign * session.digest();
+    }
+
+    private void total(MqttDueWill will, int sign) {
+        memoryBytes += sign * will.bytes() * 2;
+        encodedBytes += sign * will.bytes();
+        digest += sign * (will.id() * 31 + will.sequence());
+    }
+
+    // --- checkpoints ----------------------------------------------------------------------------------------------
+
+    /** Whether a record has ever changed the table. Until then, checkpoints and digests leave it out. */
+    public boolean exists() {
+        return lastId > 0 || !drops.isEmpty();
+    }
+
+    public long memoryBytes() {
+        return memoryBytes;
+    }
+
+    /** Estimates what {@link #freeze} writes. */
+    public long encodedBytes() {
+        return encodedBytes;
+    }
+
+    public long digest() {
+        return (digest * 31 + lastId) * 31 + dropped(MqttDrop.QUEUE_FULL);
+    }
+
+    /** The present state, to be encoded later by any thread. */
+    public Consumer<ByteWriter> freeze() {
+        snapshots++;
+        ByteWriter head = new ByteWriter(64).varint(lastId);
+        sweep.encode(head);
+        Lists.encodeRows(head, drops, DROP_WIDTH);
+        Collection<MqttSessionState> frozenSessions = sessions.copy();
+        Collection<MqttSessionState> frozenGroups = groups.copy();
+        Collection<MqttDueWill> frozenWills = wills.copy();
+        return out -> {
+            Lists.encode(out.raw(head), frozenSessions, session -> session.encode(out));
+            Lists.encode(out, frozenGroups, group -> group.encode(out));
+            Lists.encode(out, frozenWills, will -> will.encode(out));
+        };
+    }
+
+    /** Fills an empty table. */
+    public void decode(ByteReader in) {
+        lastId = in.varint();
+        sweep.decode(in);
+        Lists.decodeRows(in, drops, DROP_WIDTH);
+        Lists.decode(in, MqttSessionState::decode).forEach(this::add);
+        Lists.decode(in, MqttSessionState::decode).forEach(this::add);
+        Lists.decode(in, MqttDueWill::decode).forEach(this::putWill);
+    }
+}
