@@ -23,6 +23,7 @@ run_bench() {
     build_move_in
     set -- "$@" --move-in "$MOVE_IN_JAR"
   fi
+  [ "$1" != mqtt ] || require mosquitto
   local classes=$jar tier=4
   # The optimising compiler would recompile the client during a measurement, on the cores that the brokers use.
   [ "$1" != latency ] || tier=1

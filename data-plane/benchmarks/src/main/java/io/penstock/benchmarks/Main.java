@@ -15,6 +15,7 @@ import picocli.CommandLine.Command;
             ClusterCommand.class,
             CatchUpCommand.class,
             EdgeCommand.class,
+            MqttCommand.class,
             LatencyCommand.class,
             ShapesCommand.class,
             SizesCommand.class,

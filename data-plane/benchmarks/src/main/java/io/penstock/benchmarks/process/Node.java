@@ -31,6 +31,7 @@ public final class Node {
     private final int port = ServerProcess.freePort();
     private final int monitor = ServerProcess.freePort();
     private final int leafPort = ServerProcess.freePort();
+    private final int mqttPort = ServerProcess.freePort();
     private final Settings settings;
     private Process process;
 
@@ -55,14 +56,7 @@ public final class Node {
                 cluster { name: bench, listen: "127.0.0.1:%6$d", routes: [%7$s] }
                 %8$s
                 """.formatted(
-                        name,
-                        port,
-                        monitor,
-                        store(),
-                        settings.jetStream(),
-                        route,
-                        addresses,
-                        settings.configuration().replace("@LEAF_PORT@", Integer.toString(leafPort))));
+                        name, port, monitor, store(), settings.jetStream(), route, addresses, configuration()));
     }
 
     /** Writes the file of a node that is alone. */
@@ -74,7 +68,13 @@ public final class Node {
                   %s }
                 %s
                 """.formatted(
-                        port, monitor, store(), settings.jetStream(), settings.configuration()));
+                        port, monitor, store(), settings.jetStream(), configuration()));
+    }
+
+    private String configuration() {
+        return settings.configuration()
+                .replace("@LEAF_PORT@", Integer.toString(leafPort))
+                .replace("@MQTT_PORT@", Integer.toString(mqttPort));
     }
 
     public void start() throws IOException {
@@ -160,6 +160,15 @@ public final class Node {
     /** A free port, which replaces {@code @LEAF_PORT@} in the configuration of a cluster's node. */
     public int leafPort() {
         return leafPort;
+    }
+
+    /** A free port, which replaces {@code @MQTT_PORT@} in the configuration. */
+    public int mqttPort() {
+        return mqttPort;
+    }
+
+    public int monitorPort() {
+        return monitor;
     }
 
     public String url() {
