@@ -93,7 +93,7 @@ public final class Account {
                 ledger.stored(StorageType.FILE),
                 directory.reserved(StorageType.MEMORY),
                 directory.reserved(StorageType.FILE),
-                directory.size(),
+                directory.counted(),
                 ledger.consumers(),
                 ledger.archived());
     }

@@ -3,6 +3,7 @@ package io.penstock.jetstream.account;
 import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.Map;
@@ -40,7 +41,8 @@ final class RegionStreams {
     }
 
     private void count(StreamConfig config, int sign) {
-        Total one = new Total(sign, BigInteger.valueOf(sign * config.reservedBytes()));
+        Total one = new Total(
+                MqttStreams.isMqtt(config.name()) ? 0 : sign, BigInteger.valueOf(sign * config.reservedBytes()));
         totals.merge(new Kind(config.numReplicas(), config.storage()), one, Total::plus);
     }
 

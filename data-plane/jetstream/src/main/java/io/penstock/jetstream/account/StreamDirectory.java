@@ -2,6 +2,7 @@ package io.penstock.jetstream.account;
 
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -128,6 +129,11 @@ public final class StreamDirectory {
 
     public int size() {
         return size;
+    }
+
+    /** The streams that count towards the account's limit. */
+    public synchronized int counted() {
+        return size - (int) MqttStreams.NAMES.stream().filter(led::containsKey).count();
     }
 
     /** The sum of {@code max_bytes} of the streams led here. */

@@ -10,6 +10,7 @@ import io.penstock.jetstream.api.consumer.SharedStreams;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.DryRun;
 import io.penstock.jetstream.api.request.LateReply;
+import io.penstock.jetstream.api.request.MqttGuard;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.ResponseTypes;
 import io.penstock.jetstream.api.request.Views;
@@ -79,6 +80,9 @@ public final class JsApi implements ApiHandler {
         String type = ResponseTypes.of(tokens);
         try {
             GroupHost host = call.account().host();
+            if (MqttGuard.refuses(call, type)) {
+                return;
+            }
             if (LetterService.handle(call)) {
                 if (host.isControl()) {
                     host.hosts().catalog().forwardLetters(call);

@@ -88,6 +88,11 @@ public interface Assignments {
         return null;
     }
 
+    /** How many nodes the cluster has, online or not. */
+    default int nodes() {
+        return 1;
+    }
+
     /** The nodes that have a replica of a group. */
     default List<String> replicas(String group) {
         return List.of();

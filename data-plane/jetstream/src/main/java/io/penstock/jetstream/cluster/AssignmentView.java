@@ -138,6 +138,11 @@ final class AssignmentView implements Assignments {
     }
 
     @Override
+    public int nodes() {
+        return state.members().size();
+    }
+
+    @Override
     public List<String> tags(String name) {
         NodeEntry entry = state.node(name);
         return entry == null ? List.of() : entry.tags();

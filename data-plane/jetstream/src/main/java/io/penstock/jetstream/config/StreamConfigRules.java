@@ -16,6 +16,7 @@ import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamConsumerLimits;
 import io.penstock.protocol.jetstream.SubjectTransformConfig;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -106,7 +107,9 @@ public final class StreamConfigRules {
         persistMode(given, b);
         StreamConfig config = SourceRules.check(b.build(), streams, pedantic);
         config = subjects(config);
-        sizes(config);
+        if (!MqttStreams.RETAINED.equals(config.name())) {
+            sizes(config);
+        }
         transform(config);
         config = republish(config);
         return config.toBuilder().metadata(metadata(config)).build();
@@ -302,7 +305,7 @@ public final class StreamConfigRules {
     }
 
     private static StreamConfig subjects(StreamConfig c) {
-        if (c.subjects().isEmpty() && !copies(c)) {
+        if (c.subjects().isEmpty() && !copies(c) && !MqttStreams.isMqtt(c.name())) {
             return c.toBuilder().subjects(List.of(c.name())).build();
         }
         for (int i = 0; i < c.subjects().size(); i++) {

@@ -1,14 +1,18 @@
 package io.penstock.jetstream.host;
 
+import io.penstock.jetstream.mqtt.retained.RetainedLeader;
 import io.penstock.jetstream.schedule.Scheduler;
 import io.penstock.jetstream.sourcing.SourceLinks;
 import io.penstock.jetstream.stream.StreamFeature;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.List;
 
 /** The features that a stream's leader may run. */
 final class LeaderFeatures {
     static final List<StreamFeature.Kind> ALL = List.of(
+            new StreamFeature.Kind(
+                    RetainedLeader.class, config -> config.name().equals(MqttStreams.RETAINED), RetainedLeader::new),
             new StreamFeature.Kind(
                     SourceLinks.class,
                     config -> config.mirror() != null || !config.sources().isEmpty(),

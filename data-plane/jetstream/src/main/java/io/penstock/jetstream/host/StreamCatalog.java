@@ -31,7 +31,7 @@ public interface StreamCatalog {
     /** Passes a request about dead letters on to its stream, if that is in another region. */
     default void forwardLetters(ApiCall call) {}
 
-    /** The account's stream, on any node, that takes messages of this subject, or null. In a cluster, any thread. */
+    /** The account's stream, on any node, that takes messages of this subject, or null. Any thread. */
     default StreamConfig streamFor(String account, String subject) {
         return null;
     }

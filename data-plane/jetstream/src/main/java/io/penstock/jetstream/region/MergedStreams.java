@@ -47,7 +47,7 @@ final class MergedStreams {
     }
 
     private void add(String region, StreamConfig config) {
-        if (subject == null || StreamPage.overlaps(config, subject)) {
+        if (StreamPage.lists(config, subject)) {
             Promotion promotion = Promotion.of(config);
             entries.add(new Entry(region, config.name(), promotion, counts.merge(region, 1, Integer::sum) - 1));
             if (promotion.count() > 0) {

@@ -19,6 +19,7 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -104,6 +105,7 @@ final class RegionChanges {
                 return null;
             }
             boolean named = config.subjects().isEmpty()
+                    && !MqttStreams.isMqtt(name)
                     && config.mirror() == null
                     && config.sources().isEmpty();
             StreamConfig claimed = config.toBuilder()
@@ -126,6 +128,15 @@ final class RegionChanges {
             return placed;
         }
         OpenRegions open = pending.account().limits().regions();
+        if (MqttStreams.isMqtt(config.name())
+                && !open.names().isEmpty()
+                && pending.call().scope() == CallScope.ACCOUNT) {
+            // The first region of an account's claims is its home.
+            return others.names().stream()
+                    .filter(open.names().getFirst()::equalsIgnoreCase)
+                    .findFirst()
+                    .orElse(region);
+        }
         boolean stays = open.allows(region) || pending.call().scope() != CallScope.ACCOUNT;
         return stays
                 ? region

@@ -33,7 +33,11 @@ public record PurgeRecord(SubjectFilter filter, long below, long keep, long from
             waiter.applied(new ApplyResult.Count(stream.purge(filter, below, keep, from)));
             return;
         }
-        ByteWriter body = new ByteWriter(64);
+        group.propose(RecordType.PURGE, stream.id(), write(new ByteWriter(64)).toBytes(), waiter);
+    }
+
+    /** Appends the record's body. */
+    public ByteWriter write(ByteWriter body) {
         List<String> patterns = filter.isAll() ? List.of() : filter.patterns();
         body.varint(patterns.size());
         patterns.forEach(body::latin);
@@ -41,6 +45,6 @@ public record PurgeRecord(SubjectFilter filter, long below, long keep, long from
         if (from > 0) {
             body.varint(from);
         }
-        group.propose(RecordType.PURGE, stream.id(), body.toBytes(), waiter);
+        return body;
     }
 }

@@ -11,7 +11,8 @@ public enum OwnError {
     SCHEMAS_MANAGED(19007, 403),
     CLUSTER_NOT_UPGRADED(19008, 503),
     PRODUCER_OUT_OF_ORDER(19010, 400),
-    PRODUCER_INVALID(19011, 400);
+    PRODUCER_INVALID(19011, 400),
+    MQTT_STREAM(19020, 403);
 
     private final int code;
     private final int httpCode;

@@ -2,6 +2,7 @@ package io.penstock.protocol.jetstream;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.List;
 import java.util.Map;
 
@@ -108,9 +109,9 @@ public record StreamConfig(
         return new Builder();
     }
 
-    /** What one replica reserves of its node and account: {@code max_bytes}, unless most of that is to be archived. */
+    /** What one replica reserves of its node and account: {@code max_bytes}, except in archived and MQTT streams. */
     public long reservedBytes() {
-        return maxBytes <= 0 || ArchivePolicy.of(this).enabled() ? 0 : maxBytes;
+        return maxBytes <= 0 || ArchivePolicy.of(this).enabled() || MqttStreams.isMqtt(name) ? 0 : maxBytes;
     }
 
     /** This configuration with the number of replicas and the placement of another. */

@@ -45,7 +45,7 @@ final class StandaloneLimits {
     void checkLimits(HostedAccount account, StreamConfig config, StreamConfig before) {
         StreamDirectory directory = account.context().shared().directory();
         long ofOthers = directory.reserved(config.storage()) - reserved(before);
-        int otherStreams = directory.size() - (before == null ? 0 : 1);
+        int otherStreams = directory.counted() - (before == null ? 0 : 1);
         StreamAdmission.checkLimits(
                 account, config, before, tier -> new Resources.Usage(0, 0, ofOthers, ofOthers, otherStreams, 0));
 

@@ -9,6 +9,7 @@ import io.penstock.jetstream.api.request.AccountPolicy;
 import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.config.MqttStreamConfigs;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedAccount;
@@ -17,8 +18,10 @@ import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
+import io.penstock.protocol.jetstream.OwnError;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
@@ -49,7 +52,15 @@ public final class StreamAdmission {
      */
     public static StreamConfig forCreate(
             HostedAccount account, StreamConfig existing, RequestBodies.StreamRequest request) {
-        StreamConfig wanted = AccountPolicy.create(account, existing, request.config());
+        StreamConfig asked = request.config();
+        if (MqttStreams.isMqtt(asked.name())) {
+            if (existing != null) {
+                return existing;
+            }
+            Assignments assignments = account.host().assignments();
+            asked = MqttStreamConfigs.create(asked, account.limits(), assignments == null ? 1 : assignments.nodes());
+        }
+        StreamConfig wanted = AccountPolicy.create(account, existing, asked);
         ArchiveChecks.check(account, wanted, existing);
         return rules(account, wanted, request.pedantic()).check(wanted);
     }
@@ -78,6 +89,9 @@ public final class StreamAdmission {
         if (feature != null && assignments != null && !assignments.clusterUpToDate()) {
             throw JsError.STREAM_INVALID_CONFIG.raise(
                     feature + " not supported until every server of the cluster is upgraded");
+        }
+        if (MqttStreams.isMqtt(config.name()) && assignments != null && !assignments.clusterKnowsMqtt()) {
+            throw OwnError.CLUSTER_NOT_UPGRADED.raise("MQTT needs all servers of the cluster to be upgraded");
         }
         return new StreamConfigRules(
                 account.host().options(),
@@ -120,6 +134,10 @@ public final class StreamAdmission {
     public static void checkLimits(
             HostedAccount account, StreamConfig config, StreamConfig before, IntFunction<Resources.Usage> others) {
         RegionChecks.check(account, config, before);
+        if (before == null && MqttStreams.isMqtt(config.name())) {
+            // Devices must be able to connect to an account that is full. Their messages meet the limits.
+            return;
+        }
         Restrictions.checkStream(account.context(), config, before);
         JetStreamLimits limits = limits(account, config.numReplicas());
         boolean tiered = !account.limits().tiers().isEmpty();

@@ -9,6 +9,7 @@ import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.loop.Slices;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -43,9 +44,7 @@ public record StreamPage<T>(int total, int offset, int limit, List<T> streams) {
         List<T> page = new ArrayList<>();
         int[] total = {0};
         Consumer<T> visit = stream -> {
-            if ((subject == null || overlaps(config.apply(stream), subject))
-                    && total[0]++ >= request.offset()
-                    && page.size() < limit) {
+            if (lists(config.apply(stream), subject) && total[0]++ >= request.offset() && page.size() < limit) {
                 page.add(stream);
             }
         };
@@ -57,8 +56,11 @@ public record StreamPage<T>(int total, int offset, int limit, List<T> streams) {
         }
     }
 
-    /** Whether a stream matches the subject of a request, which is in wire bytes. */
-    public static boolean overlaps(StreamConfig config, String subject) {
+    /** Whether a list shows a stream. The request's subject is in wire bytes, or null for all streams. */
+    public static boolean lists(StreamConfig config, String subject) {
+        if (subject == null) {
+            return !MqttStreams.isMqtt(config.name());
+        }
         return config.subjects().stream().anyMatch(own -> Subjects.overlap(Subjects.fromUtf8(own), subject));
     }
 

@@ -12,6 +12,7 @@ import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.Map;
 
 /**
@@ -69,7 +70,7 @@ public final class AuditEvents {
         InternalClient client = account.client();
         // While there is no leader every node refuses the request, which would give one event per node.
         boolean unavailable = error != null && error.equals(JsError.CLUSTER_NOT_AVAIL.of());
-        if (client == null || unavailable || call.management()) {
+        if (client == null || unavailable || call.management() || MqttStreams.isMqtt(stream)) {
             return;
         }
         ObjectNode event = Advisories.event(account.host().context(), TYPE);

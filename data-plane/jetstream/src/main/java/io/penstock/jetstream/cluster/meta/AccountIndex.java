@@ -4,6 +4,7 @@ import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -79,6 +80,9 @@ public final class AccountIndex {
     }
 
     private Map<Kind, Reservation> totalsWith(StreamEntry stream, int sign) {
+        if (MqttStreams.isMqtt(stream.assignment().stream())) {
+            return totals;
+        }
         Map<Kind, Reservation> next = new HashMap<>(totals);
         Kind kind = Kind.of(stream);
         next.put(

@@ -1,0 +1,36 @@
+package io.penstock.jetstream.api.request;
+
+import io.penstock.broker.Management;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.host.ApiSubjects;
+import io.penstock.jetstream.state.header.Headers;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.OwnError;
+import io.penstock.protocol.mqtt.MqttStreams;
+
+/** Keeps tenants' API requests away from the MQTT streams, whose messages are subject to each device's permissions. */
+public final class MqttGuard {
+    private MqttGuard() {}
+
+    /** Answers the request with an error and returns true, unless it may go on. Each node that hears it answers. */
+    public static boolean refuses(ApiCall call, String type) {
+        String stream = call.subject().contains("$MQTT_") ? ApiSubjects.stream(call.subject()) : null;
+        if (!MqttStreams.isMqtt(stream)) {
+            return false;
+        }
+        // Dead letters travel with a management inbox too, but on a tenant's behalf.
+        if (call.subject().startsWith("$JS.API.STREAM.LETTERS.") || ApiSubjects.asksForMessages(call.subject())) {
+            return true;
+        }
+        boolean trusted =
+                call.management() || (call.reply() != null && call.reply().startsWith(Management.INBOX_PREFIX));
+        if (trusted && call.subject().startsWith("$JS.API.STREAM.")) {
+            return false;
+        }
+        if (call.reply() != null) {
+            ApiError error = OwnError.MQTT_STREAM.of("stream " + stream + " is reserved for MQTT");
+            call.account().send(call.reply(), null, Headers.NONE, Responder.error(type, error));
+        }
+        return true;
+    }
+}

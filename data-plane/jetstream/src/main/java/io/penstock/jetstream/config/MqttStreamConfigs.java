@@ -1,0 +1,50 @@
+package io.penstock.jetstream.config;
+
+import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.protocol.jetstream.DiscardPolicy;
+import io.penstock.protocol.jetstream.RetentionPolicy;
+import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.mqtt.MqttStreams;
+
+/** The configurations with which the MQTT streams are created. */
+public final class MqttStreamConfigs {
+    private static final int MAX_DEFAULT_REPLICAS = 3;
+
+    private MqttStreamConfigs() {}
+
+    /**
+     * @param asked gives the name, and the replicas unless they are 0
+     * @param nodes the size of the cluster
+     */
+    public static StreamConfig create(StreamConfig asked, JetStreamLimits limits, int nodes) {
+        int replicas = asked.numReplicas() > 0 ? asked.numReplicas() : replicas(limits, nodes);
+        StreamConfig.Builder config = StreamConfig.builder().name(asked.name()).numReplicas(replicas);
+        if (asked.name().equals(MqttStreams.QUEUE)) {
+            return config.retention(RetentionPolicy.INTEREST)
+                    .maxBytes(queueBytes(limits, replicas))
+                    .build();
+        }
+        return config.maxMsgs(MqttStreams.MAX_RETAINED_TOPICS)
+                .maxMsgsPerSubject(1)
+                .discard(DiscardPolicy.NEW)
+                .allowMsgTtl(true)
+                .build();
+    }
+
+    /** The most replicas for which the account has a tier. */
+    private static int replicas(JetStreamLimits limits, int nodes) {
+        int replicas = Math.min(nodes, Math.max(MAX_DEFAULT_REPLICAS, limits.minReplicas()));
+        while (replicas > 1 && !limits.tiers().isEmpty() && !limits.tiers().containsKey("R" + replicas)) {
+            replicas--;
+        }
+        return replicas;
+    }
+
+    /** At most half of the account's storage, so that an absent device fills the queue before it fills the account. */
+    private static long queueBytes(JetStreamLimits all, int replicas) {
+        JetStreamLimits limits = all.tiers().getOrDefault("R" + replicas, all);
+        long half = limits.storageBytes() / 2 / (all.tiers().isEmpty() ? replicas : 1);
+        long bytes = half > 0 ? Math.min(half, MqttStreams.DEFAULT_QUEUE_BYTES) : MqttStreams.DEFAULT_QUEUE_BYTES;
+        return limits.storageMaxStreamBytes() > 0 ? Math.min(bytes, limits.storageMaxStreamBytes()) : bytes;
+    }
+}
