@@ -984,6 +984,97 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/accounts/{account}/mqtt": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read the MQTT figures and queue settings */
+        get: operations["getMqtt"];
+        put?: never;
+        post?: never;
+        /**
+         * Delete all MQTT sessions, queued and retained messages, and the queue's settings
+         * @description This cannot be undone. Devices keep their passwords, and the next connection starts afresh in the home region.
+         */
+        delete: operations["deleteMqttData"];
+        options?: never;
+        head?: never;
+        /** Change the MQTT queue's settings */
+        patch: operations["updateMqtt"];
+        trace?: never;
+    };
+    "/v1/accounts/{account}/mqtt/devices": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List MQTT devices */
+        get: operations["listMqttDevices"];
+        put?: never;
+        /**
+         * Create an MQTT device and its password
+         * @description An account's first device also creates the signing-key group `mqtt-devices` and turns `bearer_tokens_allowed` on, which needs the permissions for those changes.
+         */
+        post: operations["createMqttDevice"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/mqtt/retained": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List retained MQTT messages
+         * @description `page[size]` at most 100. A page can be short and still have a next one.
+         */
+        get: operations["listMqttRetained"];
+        put?: never;
+        post?: never;
+        /**
+         * Remove a topic's retained message
+         * @description Subscribers are not told.
+         */
+        delete: operations["deleteMqttRetained"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/mqtt/sessions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List MQTT sessions
+         * @description `page[size]` at most 100. A page can be short and still have a next one.
+         */
+        get: operations["listMqttSessions"];
+        put?: never;
+        post?: never;
+        /**
+         * Remove an MQTT session
+         * @description Its subscriptions and queued messages are removed, and its connection is closed.
+         */
+        delete: operations["deleteMqttSession"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/accounts/{account}/objects": {
         parameters: {
             query?: never;
@@ -2999,6 +3090,27 @@ export interface paths {
         /** Give an own token a new secret */
         post: operations["rotatePersonalToken"];
         delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/mqtt-devices/{device}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read an MQTT device */
+        get: operations["getMqttDevice"];
+        put?: never;
+        post?: never;
+        /**
+         * Delete an MQTT device and revoke its passwords
+         * @description Its session and retained messages stay.
+         */
+        delete: operations["deleteMqttDevice"];
         options?: never;
         head?: never;
         patch?: never;
@@ -5707,10 +5819,15 @@ export interface components {
             /** @description The stream here; by default of the same name. */
             stream?: string;
         };
-        /** @description `client_urls` and `websocket_urls` are those of the home region. */
+        /** @description `client_urls`, `websocket_urls` and `mqtt_url` are those of the home region. */
         ConnectInfo: {
             client_urls: string[];
             websocket_urls: string[];
+            /**
+             * @description Null when the service has no MQTT listener.
+             * @example mqtt://127.0.0.1:1883
+             */
+            mqtt_url: string | null;
             tls_required: boolean;
             account_public_key: string | null;
             /** @description Of the node that answered last; null when none has. */
@@ -5723,7 +5840,7 @@ export interface components {
         Connection: {
             id: string;
             /** @enum {string} */
-            kind: "client" | "websocket" | "leaf";
+            kind: "client" | "websocket" | "leaf" | "mqtt";
             credential: components["schemas"]["ConnectionCredential"];
             /** @description What the client or leaf server calls itself. */
             name: string | null;
@@ -5795,7 +5912,7 @@ export interface components {
             /** @description The broker's words. */
             reason: string;
             /** @enum {string} */
-            kind: "client" | "websocket" | "leaf";
+            kind: "client" | "websocket" | "leaf" | "mqtt";
             credential: components["schemas"]["ConnectionCredential"];
             name: string | null;
             ip: string;
@@ -7067,7 +7184,7 @@ export interface components {
             max_bytes: number | null;
         };
         /** @enum {string} */
-        FindingKind: "ack_wait_too_short" | "redelivery_storm" | "no_max_deliver" | "no_dead_letters" | "abandoned_consumer" | "dropping_unread" | "refused_publishes" | "no_byte_limit" | "memory_in_production" | "one_replica_in_production" | "no_replica_to_spare" | "edge_site_flapping" | "credential_unused" | "credential_expiring" | "dead_letters_waiting" | "dead_letters_refused" | "origin_stalled" | "edge_site_disconnected" | "connector_stalled" | "snapshot_failed" | "archive_full" | "schema_violations";
+        FindingKind: "ack_wait_too_short" | "redelivery_storm" | "no_max_deliver" | "no_dead_letters" | "abandoned_consumer" | "dropping_unread" | "refused_publishes" | "no_byte_limit" | "memory_in_production" | "one_replica_in_production" | "no_replica_to_spare" | "edge_site_flapping" | "credential_unused" | "credential_expiring" | "dead_letters_waiting" | "dead_letters_refused" | "origin_stalled" | "edge_site_disconnected" | "connector_stalled" | "snapshot_failed" | "archive_full" | "schema_violations" | "mqtt_messages_dropped" | "mqtt_publishes_refused";
         /** @description What a finding or an alert is about. */
         FindingTarget: {
             /** @enum {string} */
@@ -8205,6 +8322,169 @@ export interface components {
         };
         /** @description Regions of the account that could not be asked; what they store is not in the list. Absent when there are none. */
         MissingRegions: string[];
+        /** @description A user of the account. The routes of users rotate, revoke and disable it. */
+        MqttDevice: {
+            /** @example usr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string;
+            /** @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            signing_key_group_id: string;
+            name: components["schemas"]["UserName"];
+            publish: string[];
+            subscribe: string[];
+            /**
+             * Format: duration-go
+             * @description Life of its passwords.
+             * @example 72h
+             */
+            ttl: string | null;
+            /** @enum {string} */
+            state: "active" | "disabled" | "revoked";
+            /**
+             * Format: date-time
+             * @description When its last password expires.
+             */
+            expires_at: string | null;
+            /** Format: date-time */
+            last_connected_at: string | null;
+            /** Format: date-time */
+            created_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        /**
+         * @description Needs at least one topic filter. An empty list allows nothing.
+         * @example {
+         *       "name": "press-7",
+         *       "publish": [
+         *         "plant/press-7/#"
+         *       ],
+         *       "subscribe": [
+         *         "commands/press-7"
+         *       ]
+         *     }
+         */
+        MqttDeviceCreate: {
+            name: components["schemas"]["UserName"];
+            /** @description Filters of the topics that it may publish to. */
+            publish?: string[];
+            /** @description Filters of the topics that it may subscribe to. */
+            subscribe?: string[];
+            /**
+             * Format: duration-go
+             * @description Life of its passwords, 1m to 8760h; 8760h by default.
+             * @example 72h
+             */
+            ttl?: string | null;
+        };
+        MqttDevicePage: {
+            data: components["schemas"]["MqttDevice"][];
+            page: components["schemas"]["Page"];
+        };
+        /** @description The password and the commands are only in the first answer. */
+        MqttDeviceResult: {
+            device: components["schemas"]["MqttDevice"];
+            /** @description Null when the service has no MQTT listener. */
+            mqtt_url: string | null;
+            username: string;
+            /** @description A bearer JWT. */
+            password: string | null;
+            /** @description A `mosquitto_pub` line; null without `mqtt_url` or topics to publish to. */
+            publish_command: string | null;
+            /** @description A `mosquitto_sub` line; null without `mqtt_url` or topics to subscribe to. */
+            subscribe_command: string | null;
+            /** @enum {string|null} */
+            code: "secret_already_delivered" | null;
+        };
+        MqttDrops: {
+            /**
+             * @description Begins with `publish_` if the message was refused on arrival.
+             * @example queue_full
+             */
+            reason: string;
+            /** Format: int64 */
+            count: number;
+            description: string;
+        };
+        /** @description Merge patch. Null restores a default. */
+        MqttPatch: {
+            /**
+             * Format: int64
+             * @description Size of the queue of QoS 1 and 2 messages; 256 MiB by default. Only stored bytes count against the account.
+             */
+            queue_max_bytes?: number | null;
+            /**
+             * @description A full queue drops its oldest messages (`old`, the default) or refuses publishes (`new`).
+             * @enum {string|null}
+             */
+            queue_discard?: "old" | "new" | null;
+        };
+        MqttRetained: {
+            topic: string;
+            /** Format: int64 */
+            qos: number;
+            /** Format: date-time */
+            time: string;
+            /**
+             * Format: int64
+             * @description Payload bytes, whole.
+             */
+            size: number;
+            payload: components["schemas"]["Payload"];
+        };
+        MqttRetainedPage: {
+            data: components["schemas"]["MqttRetained"][];
+            page: components["schemas"]["Page"];
+        };
+        MqttSession: {
+            client_id: string;
+            connected: boolean;
+            /**
+             * Format: date-time
+             * @description Null while it is connected.
+             */
+            expires_at: string | null;
+            subscriptions: components["schemas"]["MqttSubscription"][];
+            /**
+             * Format: int64
+             * @description Sent to the client and not yet acknowledged.
+             */
+            unacknowledged_messages: number;
+            has_will: boolean;
+        };
+        MqttSessionPage: {
+            data: components["schemas"]["MqttSession"][];
+            page: components["schemas"]["Page"];
+        };
+        MqttStatus: {
+            /** @description False until a client connects or a setting is changed. */
+            started: boolean;
+            /** Format: int64 */
+            sessions: number;
+            /** Format: int64 */
+            connected_sessions: number;
+            /** Format: int64 */
+            queued_messages: number;
+            /** Format: int64 */
+            queued_bytes: number;
+            /** Format: int64 */
+            retained_messages: number;
+            /** Format: int64 */
+            retained_bytes: number;
+            /** @description The reasons that have occurred. */
+            dropped: components["schemas"]["MqttDrops"][];
+            /** Format: int64 */
+            queue_max_bytes: number;
+            /** @enum {string} */
+            queue_discard: "old" | "new";
+            /** @description Of the settings. */
+            etag: components["schemas"]["ETag"];
+        };
+        MqttSubscription: {
+            filter: string;
+            /** Format: int64 */
+            qos: number;
+        };
         NameChange: {
             name: string;
         };
@@ -9107,6 +9387,7 @@ export interface components {
             client_urls: string[];
             websocket_urls: string[];
             leaf_urls: string[];
+            mqtt_urls: string[];
         };
         RegionList: {
             /** @description The default region is first. */
@@ -9123,6 +9404,7 @@ export interface components {
             client_urls: string[];
             websocket_urls: string[];
             leaf_urls: string[];
+            mqtt_urls: string[];
         };
         RegistryCompatibility: {
             is_compatible: boolean;
@@ -9622,7 +9904,7 @@ export interface components {
              */
             data_bytes?: number;
             /** @description Empty: all. */
-            connection_types?: ("STANDARD" | "WEBSOCKET" | "LEAFNODE" | "MQTT" | "IN_PROCESS")[];
+            connection_types?: ("STANDARD" | "WEBSOCKET" | "LEAFNODE" | "MQTT" | "MQTT_WS" | "IN_PROCESS")[];
             /** @description Empty: from anywhere. */
             source_cidrs?: string[];
             bearer?: boolean;
@@ -11848,7 +12130,7 @@ export interface operations {
                 /** @description Only those on this node. */
                 "filter[node]"?: string;
                 /** @description Only this kind. */
-                "filter[kind]"?: "client" | "websocket" | "leaf";
+                "filter[kind]"?: "client" | "websocket" | "leaf" | "mqtt";
                 /** @description Only those with a subscription that overlaps this subject. */
                 "filter[subject]"?: string;
                 /** @description Only those that have pulled from `STREAM/CONSUMER`. */
@@ -13561,6 +13843,316 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["MetricHistory"];
                 };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getMqtt: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MqttStatus"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteMqttData: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    updateMqtt: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["MqttPatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MqttStatus"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listMqttDevices: {
+        parameters: {
+            query?: {
+                /** @description Only the one of this name. */
+                "filter[name]"?: components["parameters"]["FilterName"];
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MqttDevicePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createMqttDevice: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description A repeat gets the metadata again without the secret. */
+                "Idempotency-Key": components["parameters"]["IdemKeyRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MqttDeviceCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MqttDeviceResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listMqttRetained: {
+        parameters: {
+            query?: {
+                /** @description A topic filter. Write `+` as `%2B` and `#` as `%23`. */
+                topic?: string;
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MqttRetainedPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteMqttRetained: {
+        parameters: {
+            query: {
+                /** @description Without wildcards. */
+                topic: string;
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listMqttSessions: {
+        parameters: {
+            query?: {
+                /** @description Only this client's session. */
+                client_id?: string;
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MqttSessionPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteMqttSession: {
+        parameters: {
+            query: {
+                client_id: string;
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             default: components["responses"]["Problem"];
         };
@@ -18678,6 +19270,70 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["ApiTokenResult"];
                 };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getMqttDevice: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                device: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MqttDevice"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteMqttDevice: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                device: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             default: components["responses"]["Problem"];
         };

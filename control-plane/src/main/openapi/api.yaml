@@ -45,6 +45,7 @@ tags:
 - {name: sign-in, description: 'Single sign-on, the second factor, and what an organisation requires of sessions.'}
 - {name: snapshots, description: 'Copies of a stream at one moment, kept in its account.'}
 - {name: connectors, description: 'Copying between a stream and Kafka, RabbitMQ or a webhook.'}
+- {name: mqtt, description: 'MQTT devices, sessions, retained messages and the queue.'}
 components:
   parameters:
     PageSize: {name: 'page[size]', in: query, schema: {type: integer, format: int64, minimum: 1, maximum: 500, default: 50}}

@@ -16,7 +16,7 @@ public sealed interface Claims permits OperatorClaims, AccountClaims, UserClaims
     /** Version of the token's form: 2, or 1 for tokens of the old form (readable, not written). */
     int version();
 
-    /** Tags in lower case, often `key:value`. */
+    /** Tags, often `key:value`. They are in lower case, except for {@link UserClaims#MQTT_TAG_PREFIX}. */
     List<String> tags();
 
     /** What is wrong with the claims at this time; an empty result means nothing. */

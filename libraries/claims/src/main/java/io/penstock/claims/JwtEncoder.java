@@ -31,6 +31,11 @@ public final class JwtEncoder {
 
     private JwtEncoder() {}
 
+    /** The tag as a token holds it. */
+    public static String signedTag(String tag) {
+        return tag.startsWith(UserClaims.MQTT_TAG_PREFIX) ? tag : tag.toLowerCase(Locale.ROOT);
+    }
+
     /**
      * The token of these claims.
      *
@@ -46,10 +51,8 @@ public final class JwtEncoder {
         Registered unsigned = claims.registered().issued(signer.publicKey(), issuedAt, "");
         Registered registered = unsigned.issued(signer.publicKey(), issuedAt, id(unsigned));
         Map<String, Object> body = new LinkedHashMap<>(claims.bodyToJson());
-        List<String> tags = claims.tags().stream()
-                .map(tag -> tag.toLowerCase(Locale.ROOT))
-                .distinct()
-                .toList();
+        List<String> tags =
+                claims.tags().stream().map(JwtEncoder::signedTag).distinct().toList();
         if (!tags.isEmpty()) {
             body.put("tags", tags);
         }

@@ -20,6 +20,9 @@ public record UserClaims(
         Map<String, Object> unknown)
         implements Claims {
 
+    /** Begins the tags that hold a device's subjects. Unlike other tags, they keep their case when they are signed. */
+    public static final String MQTT_TAG_PREFIX = "penstock-mqtt-";
+
     /** A user of an account, signed by one of the account's signing keys. */
     public static UserClaims of(String publicKey, String name, String account, UserLimits limits, List<String> tags) {
         return new UserClaims(Registered.about(publicKey, name), 2, List.copyOf(tags), limits, account, Map.of());

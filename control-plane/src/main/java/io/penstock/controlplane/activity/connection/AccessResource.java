@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.claims.JwtEncoder;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
@@ -34,7 +35,6 @@ import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Predicate;
 
 /** Whether a user may publish or subscribe. The broker decides, by the claims that are in force. */
@@ -159,9 +159,8 @@ public class AccessResource {
         question.put("signing_key", facts.group().publicKey)
                 .put("user_key", login.key() == null ? NO_KEY : login.key())
                 .put("user_name", login.name());
-        // A JWT holds its tags in lower case.
         ArrayNode tags = question.putArray("tags");
-        login.tags().forEach(tag -> tags.add(tag.toLowerCase(Locale.ROOT)));
+        login.tags().forEach(tag -> tags.add(JwtEncoder.signedTag(tag)));
         JsonNode verdict = nodes.ask(login.user().accountId, NodeQuestions.Operation.ACCESS, question).parts().stream()
                 .findFirst()
                 .orElseThrow(AccessResource::notInForce)

@@ -14,7 +14,7 @@ import java.util.Optional;
 /** Turns the query parameters of the two lists into questions to the nodes. Pure. */
 record ConnectionQuery(Map<String, List<String>> parameters) {
     private static final int MAX_TEXT = 256;
-    private static final List<String> KINDS = List.of("client", "websocket", "leaf");
+    private static final List<String> KINDS = List.of("client", "websocket", "leaf", "mqtt");
     private static final List<String> REFUSALS = List.of("login", "permission", "limit", "slow_consumer");
     private static final List<String> DISCONNECTS = List.of("disconnect", "leaf_disconnect");
     private static final List<String> SORTS = List.of(

@@ -109,7 +109,7 @@ public class ConnectionResource {
             doc =
                     @Doc(
                             value = "Only this kind.",
-                            values = {"client", "websocket", "leaf"}))
+                            values = {"client", "websocket", "leaf", "mqtt"}))
     @Param(
             name = "filter[subject]",
             doc = @Doc(value = "Only those with a subscription that overlaps this subject.", maxLength = 256))

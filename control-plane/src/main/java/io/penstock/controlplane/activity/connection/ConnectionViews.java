@@ -29,7 +29,10 @@ public final class ConnectionViews {
     @Schema
     public record Connection(
             String id,
-            @Doc(values = {"client", "websocket", "leaf"}) String kind,
+
+            @Doc(values = {"client", "websocket", "leaf", "mqtt"})
+            String kind,
+
             Credential credential,
 
             @Nullable @Doc("What the client or leaf server calls itself.")
@@ -92,7 +95,10 @@ public final class ConnectionViews {
             String type,
 
             @Doc("The broker's words.") String reason,
-            @Doc(values = {"client", "websocket", "leaf"}) String kind,
+
+            @Doc(values = {"client", "websocket", "leaf", "mqtt"})
+            String kind,
+
             Credential credential,
             @Nullable String name,
             String ip,

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.activity.edge;
 
+import io.penstock.controlplane.platform.web.Names;
 import java.text.Normalizer;
 import java.util.List;
 import java.util.Locale;
@@ -76,8 +77,8 @@ final class SiteFiles {
 
     /** Creates the stream on the site's server. */
     static String command(String domain, EdgeStream stream) {
-        return "nats --js-domain " + domain + " stream add " + shell(stream.name()) + " --subjects "
-                + shell(String.join(",", stream.subjects())) + " --storage file --defaults";
+        return "nats --js-domain " + domain + " stream add " + Names.inShell(stream.name()) + " --subjects "
+                + Names.inShell(String.join(",", stream.subjects())) + " --storage file --defaults";
     }
 
     private static String list(List<String> texts) {
@@ -87,9 +88,5 @@ final class SiteFiles {
     /** nats-server expands no variable in a quoted string. */
     private static String quoted(String text) {
         return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"").replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", " ") + '"';
-    }
-
-    private static String shell(String text) {
-        return text.matches("[A-Za-z0-9_.,-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 }

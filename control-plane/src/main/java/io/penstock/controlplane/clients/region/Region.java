@@ -1,6 +1,7 @@
 package io.penstock.controlplane.clients.region;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * One cluster of broker nodes.
@@ -13,4 +14,11 @@ public record Region(
         List<String> clientUrls,
         List<String> websocketUrls,
         List<String> leafUrls,
-        List<String> brokerUrls) {}
+        List<String> mqttUrls,
+        List<String> brokerUrls) {
+
+    /** The address that MQTT devices are given. */
+    public Optional<String> mqttUrl() {
+        return mqttUrls.stream().findFirst();
+    }
+}

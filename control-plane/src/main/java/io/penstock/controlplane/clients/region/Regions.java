@@ -3,6 +3,7 @@ package io.penstock.controlplane.clients.region;
 import io.quarkus.runtime.Startup;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +52,19 @@ public class Regions {
                 required(prefix + "client-urls", values),
                 values.apply(prefix + "websocket-urls"),
                 values.apply(prefix + "leaf-urls"),
+                mqttUrls(prefix + "mqtt-urls", values),
                 required(first ? "broker.urls" : prefix + "broker-urls", values));
+    }
+
+    private static List<String> mqttUrls(String key, Function<String, List<String>> values) {
+        List<String> urls = values.apply(key);
+        for (String url : urls) {
+            if (!url.matches("(?i)mqtts?://\\S+") || URI.create(url).getHost() == null) {
+                throw new IllegalArgumentException(
+                        "penstock." + key + ": \"" + url + "\" must be mqtt://HOST:PORT or mqtts://HOST:PORT");
+            }
+        }
+        return urls;
     }
 
     private static List<String> required(String key, Function<String, List<String>> values) {

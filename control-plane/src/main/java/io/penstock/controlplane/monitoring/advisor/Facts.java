@@ -20,6 +20,7 @@ import java.util.Set;
  * @param credentials those that are issued and not revoked
  * @param connectedKeys the user keys that are connected now; empty when the broker did not tell
  * @param sites empty when the broker did not tell
+ * @param mqtt the MQTT counts, or a missing node if the account has none; empty when the broker did not tell
  */
 record Facts(
         SampleIndex index,
@@ -30,7 +31,8 @@ record Facts(
         Optional<List<EdgeSiteStates.State>> sites,
         List<ConnectorRows.Health> connectors,
         DeadLetterCounts.Counted deadLetters,
-        List<ScheduleOutcomes.Run> snapshotRuns) {
+        List<ScheduleOutcomes.Run> snapshotRuns,
+        Optional<JsonNode> mqtt) {
 
     /** The newest credentials that are looked at. */
     static final int MAX_CREDENTIALS = 10_000;
@@ -69,6 +71,7 @@ record Facts(
         return sample().complete()
                 && connectedKeys.isPresent()
                 && sites.isPresent()
+                && mqtt.isPresent()
                 && deadLetters.complete()
                 && credentials.size() < MAX_CREDENTIALS;
     }

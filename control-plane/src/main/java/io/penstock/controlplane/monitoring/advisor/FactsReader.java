@@ -3,6 +3,8 @@ package io.penstock.controlplane.monitoring.advisor;
 import io.penstock.controlplane.activity.connection.ConnectedKeys;
 import io.penstock.controlplane.activity.edge.EdgeSiteStates;
 import io.penstock.controlplane.activity.sample.Sample;
+import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.MqttStorage;
 import io.penstock.controlplane.delivery.connector.ConnectorRows;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
@@ -40,6 +42,7 @@ class FactsReader {
     private final ConnectorRows connectors;
     private final DeadLetterCounts deadLetters;
     private final ScheduleOutcomes schedules;
+    private final JetStream jetStream;
 
     FactsReader(
             Tenancy tenancy,
@@ -53,7 +56,8 @@ class FactsReader {
             EdgeSiteStates sites,
             ConnectorRows connectors,
             DeadLetterCounts deadLetters,
-            ScheduleOutcomes schedules) {
+            ScheduleOutcomes schedules,
+            JetStream jetStream) {
         this.tenancy = tenancy;
         this.database = database;
         this.accounts = accounts;
@@ -66,6 +70,7 @@ class FactsReader {
         this.connectors = connectors;
         this.deadLetters = deadLetters;
         this.schedules = schedules;
+        this.jetStream = jetStream;
     }
 
     private record Rows(
@@ -94,7 +99,8 @@ class FactsReader {
                 rows.anySite() ? ifTold(() -> sites.read(orgId, account)) : Optional.of(List.of()),
                 rows.connectors(),
                 deadLetters.of(sample),
-                rows.snapshotRuns());
+                rows.snapshotRuns(),
+                ifTold(new MqttStorage(jetStream, account)::counts));
     }
 
     /** The nodes and the ledger are asked only when a credential is halfway to being unused. */

@@ -26,7 +26,9 @@ public enum FindingKind {
     CONNECTOR_STALLED(Permission.CONNECTORS_READ, Permission.CONNECTORS_WRITE),
     SNAPSHOT_FAILED(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
     ARCHIVE_FULL(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
-    SCHEMA_VIOLATIONS(Permission.STREAMS_READ, Permission.STREAMS_WRITE);
+    SCHEMA_VIOLATIONS(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
+    MQTT_MESSAGES_DROPPED(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
+    MQTT_PUBLISHES_REFUSED(Permission.STREAMS_READ, Permission.STREAMS_WRITE);
 
     private final Permission read;
     private final Permission write;
@@ -53,7 +55,9 @@ public enum FindingKind {
                 || this == EDGE_SITE_DISCONNECTED
                 || this == SNAPSHOT_FAILED
                 || this == ARCHIVE_FULL
-                || this == SCHEMA_VIOLATIONS;
+                || this == SCHEMA_VIOLATIONS
+                || this == MQTT_MESSAGES_DROPPED
+                || this == MQTT_PUBLISHES_REFUSED;
     }
 
     @JsonValue

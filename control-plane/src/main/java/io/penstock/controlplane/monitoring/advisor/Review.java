@@ -43,7 +43,7 @@ public record Review(List<Entry> entries, Memory memory) {
         Verdicts verdicts = new Verdicts();
         Trends trends = new Trends(memory.marks(), memory.counting(), facts.now(), thresholds.window());
         DurabilityRules durability = new DurabilityRules(facts);
-        boolean complete = facts.sample().streamsComplete();
+        boolean complete = facts.sample().streamsComplete() && facts.mqtt().isPresent();
         for (StreamSample stream : facts.sample().streams()) {
             complete &= stream.hasState() && stream.consumersComplete();
             if (stream.hasState()) {
@@ -61,6 +61,7 @@ public record Review(List<Entry> entries, Memory memory) {
                                 new ConsumerRules(facts.now(), thresholds, stream, consumer).check(trends, verdicts));
             }
         }
+        MqttRules.check(facts, thresholds, trends, verdicts);
         new IncidentRules(facts, thresholds).check(verdicts);
         AccessRules access = new AccessRules(facts, thresholds);
         access.check(memory.seen(), verdicts);

@@ -49,6 +49,11 @@ public final class Names {
         return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
     }
 
+    /** The text as one word of a POSIX shell. */
+    public static String inShell(String text) {
+        return text.matches("[A-Za-z0-9_.,-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    }
+
     /** Whether the stream's name is the prefix and the name of a bucket. */
     public static boolean isBucketStream(String prefix, String stream) {
         return stream.startsWith(prefix) && stream.substring(prefix.length()).matches(BUCKET);

@@ -52,7 +52,7 @@ public class RateLimits {
         ANONYMOUS_READ(20, 100);
 
         private static final Pattern BROWSING =
-                Pattern.compile("/messages|/schedules|/counters|/dead-letter|/subjects$");
+                Pattern.compile("/messages|/schedules|/counters|/dead-letter|/subjects$|/mqtt/(sessions|retained)$");
 
         private final double perSecond;
         private final double burst;
@@ -75,6 +75,7 @@ public class RateLimits {
                 return BROWSING.matcher(path).find() ? BROWSE : READ;
             }
             boolean secret = path.endsWith("/credentials")
+                    || path.endsWith("/mqtt/devices")
                     || path.endsWith("/tokens")
                     || path.endsWith("/actions/issue")
                     || path.startsWith("/v1/me/actions/")

@@ -3,6 +3,7 @@ package io.penstock.controlplane.provisioning.accountapi;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.broker.Broker;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.MqttStorage;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.task.DueHandler;
 import io.penstock.controlplane.platform.task.DueTasks;
@@ -100,6 +101,7 @@ public class AccountPurge implements DueHandler {
                     .forEach(info -> jetStream
                             .of(info)
                             .call(id, "STREAM.DELETE." + info.at("/config/name").asText(), null));
+            new MqttStorage(jetStream, id).delete();
         } catch (ProblemException refused) {
             // Without JetStream there are no streams; without keys an earlier round got further than this.
             if (!Integer.valueOf(10039).equals(refused.params().get("err_code"))

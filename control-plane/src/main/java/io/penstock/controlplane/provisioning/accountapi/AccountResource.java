@@ -317,10 +317,14 @@ public class AccountResource {
             @Nullable List<SubjectMapping> mappings) {}
 
     /** Where clients connect. The URLs beside {@code regions} are those of the home region. */
-    @Schema(description = "`client_urls` and `websocket_urls` are those of the home region.")
+    @Schema(description = "`client_urls`, `websocket_urls` and `mqtt_url` are those of the home region.")
     public record ConnectInfo(
             @Doc(examples = "nats://127.0.0.1:4222") List<String> clientUrls,
             @Doc(examples = "ws://127.0.0.1:9222") List<String> websocketUrls,
+
+            @Nullable @Doc(value = "Null when the service has no MQTT listener.", examples = "mqtt://127.0.0.1:1883")
+            String mqttUrl,
+
             boolean tlsRequired,
             @Nullable String accountPublicKey,
 
@@ -335,7 +339,12 @@ public class AccountResource {
 
     /** Where clients connect in one region. */
     @Schema
-    public record RegionUrls(String name, List<String> clientUrls, List<String> websocketUrls, List<String> leafUrls) {}
+    public record RegionUrls(
+            String name,
+            List<String> clientUrls,
+            List<String> websocketUrls,
+            List<String> leafUrls,
+            List<String> mqttUrls) {}
 
     @GET
     @Requires(Permission.ACCOUNTS_READ)
@@ -513,13 +522,18 @@ public class AccountResource {
         return new ConnectInfo(
                 open.getFirst().clientUrls(),
                 open.getFirst().websocketUrls(),
+                open.getFirst().mqttUrl().orElse(null),
                 tlsRequired,
                 row.publicKey,
                 usage.serverVersion().orElse(null),
                 regions.domain().orElse(null),
                 open.stream()
                         .map(region -> new RegionUrls(
-                                region.name(), region.clientUrls(), region.websocketUrls(), region.leafUrls()))
+                                region.name(),
+                                region.clientUrls(),
+                                region.websocketUrls(),
+                                region.leafUrls(),
+                                region.mqttUrls()))
                         .toList());
     }
 

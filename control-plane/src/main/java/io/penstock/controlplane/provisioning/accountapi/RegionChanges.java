@@ -3,6 +3,7 @@ package io.penstock.controlplane.provisioning.accountapi;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.MqttStorage;
 import io.penstock.controlplane.clients.broker.StreamPlace;
 import io.penstock.controlplane.clients.region.RegionHealth;
 import io.penstock.controlplane.clients.region.Regions;
@@ -12,6 +13,7 @@ import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
+import java.util.Optional;
 
 /** Opens and closes an account's regions. */
 @ApplicationScoped
@@ -89,6 +91,16 @@ class RegionChanges {
                             "A region cannot be closed while it stores streams or buckets, restorable ones included: "
                                     + String.join(", ", left) + ". Delete them for good first.")
                     .param("streams", left);
+        }
+        for (String region : closing) {
+            if (new MqttStorage(jetStream.in(region), accountId)
+                    .infos().stream().anyMatch(info -> StreamPlace.region(info).equals(Optional.of(region)))) {
+                throw ProblemException.of(
+                        ErrorCode.STATE_CONFLICT,
+                        "Region " + region
+                                + " stores the account's MQTT sessions and retained messages. Change the home region, then delete them with DELETE /v1/accounts/"
+                                + accountId + "/mqtt.");
+            }
         }
     }
 

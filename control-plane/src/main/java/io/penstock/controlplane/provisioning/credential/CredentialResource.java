@@ -55,7 +55,7 @@ import org.jboss.resteasy.reactive.RestResponse;
 @Produces("application/json")
 @RunOnVirtualThread
 public class CredentialResource {
-    private static final String DELIVERED = "secret_already_delivered";
+    static final String DELIVERED = "secret_already_delivered";
     private static final Duration LONGEST_OVERLAP = Duration.ofDays(30);
 
     private final RequestInfo request;

@@ -107,7 +107,7 @@ public class SiteUsers {
                 from.presets());
     }
 
-    private static String freeName(String wanted, Predicate<String> taken) {
+    static String freeName(String wanted, Predicate<String> taken) {
         return IntStream.iterate(1, number -> number + 1)
                 .mapToObj(number -> number == 1 ? wanted : wanted + "-" + number)
                 .filter(taken.negate())

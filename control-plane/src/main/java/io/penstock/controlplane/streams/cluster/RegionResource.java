@@ -40,7 +40,8 @@ public class RegionResource {
 
             List<String> clientUrls,
             List<String> websocketUrls,
-            List<String> leafUrls) {}
+            List<String> leafUrls,
+            List<String> mqttUrls) {}
 
     /** The default region is first. */
     @Schema
@@ -58,7 +59,8 @@ public class RegionResource {
                         health.of(region).name().toLowerCase(Locale.ROOT),
                         region.clientUrls(),
                         region.websocketUrls(),
-                        region.leafUrls()))
+                        region.leafUrls(),
+                        region.mqttUrls()))
                 .toList());
     }
 }

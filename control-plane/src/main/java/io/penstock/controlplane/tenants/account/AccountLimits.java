@@ -60,6 +60,21 @@ public record AccountLimits(
         return json.<ObjectNode>valueToTree(this).without(Limit.ARCHIVE_BYTES.code());
     }
 
+    public AccountLimits withBearerTokens() {
+        return new AccountLimits(
+                connections,
+                leafNodes,
+                subscriptions,
+                payloadBytes,
+                imports,
+                exports,
+                archiveBytes,
+                wildcardExports,
+                true,
+                jetstream,
+                tiers);
+    }
+
     /** What a new account gets. Its archive depends on the plan: see {@link DefaultLimits}. */
     public static AccountLimits initial() {
         return new AccountLimits(100, 4, 10_000, 1_048_576, 20, 20, 0, true, false, JetStream.initial(), null);

@@ -3,13 +3,16 @@ package io.penstock.controlplane.tenants.account;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.Broker;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.MqttStorage;
 import io.penstock.controlplane.clients.broker.StreamSize;
 import io.penstock.controlplane.tenants.plan.Amounts;
 import io.penstock.controlplane.tenants.plan.Limit;
 import io.penstock.controlplane.tenants.plan.Room;
+import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,6 +120,10 @@ public class AccountUse {
             Part part = memory
                     ? new Part(1, consumers, size.local(), 0, size.taken(), 0)
                     : new Part(1, consumers, 0, size.local(), 0, size.taken());
+            if (MqttStreams.isMqtt(info.at("/config/name").asText())) {
+                // Only the stored bytes of the MQTT streams count.
+                part = new Part(0, 0, 0, size.local(), 0, size.local());
+            }
             tiers.merge("R" + info.at("/config/num_replicas").asInt(1), part, Part::plus);
             archived += size.archived();
             messages += state.path("messages").asLong();
@@ -126,7 +133,9 @@ public class AccountUse {
 
     private List<JsonNode> streams(String accountId) {
         try {
-            return jetStream.streams(accountId, null);
+            List<JsonNode> all = new ArrayList<>(jetStream.streams(accountId, null));
+            all.addAll(new MqttStorage(jetStream, accountId).infos());
+            return all;
         } catch (ProblemException refused) {
             if (Integer.valueOf(10039).equals(refused.params().get("err_code"))) {
                 return List.of();
@@ -147,6 +156,13 @@ public class AccountUse {
         }
         for (Map.Entry<String, Part> tier : use.tiers().entrySet()) {
             AccountLimits.JetStream limits = next.tiers().get(tier.getKey());
+            if (limits == null && tier.getValue().streams() == 0) {
+                throw ProblemException.of(
+                                ErrorCode.LIMIT_BELOW_USAGE,
+                                "The account's MQTT data needs the tier " + tier.getKey()
+                                        + ". Keep the tier, or delete that data first.")
+                        .param("limit", "tiers." + tier.getKey());
+            }
             if (limits == null) {
                 throw refused("tiers." + tier.getKey(), 0, tier.getValue().streams());
             }

@@ -24,7 +24,7 @@ public record ScopeTemplate(
 
         @Doc(
                 value = "Empty: all.",
-                values = {"STANDARD", "WEBSOCKET", "LEAFNODE", "MQTT", "IN_PROCESS"})
+                values = {"STANDARD", "WEBSOCKET", "LEAFNODE", "MQTT", "MQTT_WS", "IN_PROCESS"})
         List<String> connectionTypes,
 
         @Doc("Empty: from anywhere.") List<String> sourceCidrs,
@@ -39,7 +39,7 @@ public record ScopeTemplate(
     /** What a client may ask the system account through its own account: about itself. */
     static final String OWN_INFO = "$SYS.REQ.USER.INFO";
 
-    private static final ResponsePermission ONE_RESPONSE = new ResponsePermission(1, "2m");
+    public static final ResponsePermission ONE_RESPONSE = new ResponsePermission(1, "2m");
 
     /** Subjects; an empty allow list allows everything that is not denied. */
     @Schema(input = true)

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 public class TemplateCheck {
     private static final int MOST = 1000;
     private static final Set<String> CONNECTION_TYPES =
-            Set.of("STANDARD", "WEBSOCKET", "LEAFNODE", "MQTT", "IN_PROCESS");
+            Set.of("STANDARD", "WEBSOCKET", "LEAFNODE", "MQTT", "MQTT_WS", "IN_PROCESS");
     private static final Pattern CIDR = Pattern.compile("[0-9a-fA-F.:]{2,45}/\\d{1,3}");
 
     public void validate(ScopeTemplate template) {

@@ -25,8 +25,8 @@ class RegionsTest {
     @Test
     void theKeysOfAnInstallationWithoutRegionsMakeTheDefaultRegion() {
         assertThat(configured().all())
-                .containsExactly(
-                        new Region("default", List.of("nats://e"), List.of(), List.of(), List.of("nats://e-inside")));
+                .containsExactly(new Region(
+                        "default", List.of("nats://e"), List.of(), List.of(), List.of(), List.of("nats://e-inside")));
         assertThat(configured("east", " west").all())
                 .extracting(Region::clientUrls)
                 .containsExactly(List.of("nats://e"), List.of("nats://w"));

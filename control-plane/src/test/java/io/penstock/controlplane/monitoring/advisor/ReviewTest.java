@@ -21,6 +21,7 @@ import static io.penstock.controlplane.testing.SampleOf.stream;
 import static io.penstock.controlplane.testing.SampleOf.unlisted;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.penstock.connectorapi.ConnectorState;
 import io.penstock.controlplane.activity.edge.EdgeSiteStates;
@@ -44,6 +45,7 @@ class ReviewTest {
 
     private Review review = Review.NONE;
     private boolean production = true;
+    private Optional<JsonNode> mqtt = Optional.of(MissingNode.getInstance());
     private List<ConnectorRows.Health> connectors = List.of();
     private List<ScheduleOutcomes.Run> runs = List.of();
     private List<Facts.Credential> credentials = List.of();
@@ -367,6 +369,23 @@ class ReviewTest {
     }
 
     @Test
+    void mqttLossesAreFoundUntilTheirWindowEndsAndSurviveAnUnansweredCheck() {
+        assertThat(check(account(0))).isEmpty();
+        Optional<JsonNode> counts =
+                Optional.of(SampleOf.json("dropped:{queue_full:5,delivery_denied:1,publish_denied:1,publish_limit:0}"));
+        mqtt = counts;
+        assertThat(check(account(60)))
+                .containsExactly(FindingKind.MQTT_MESSAGES_DROPPED, FindingKind.MQTT_PUBLISHES_REFUSED);
+        assertThat(finding().summary()).contains("dropped 6 messages");
+        assertThat(review.entries()).allMatch(entry -> entry.finding().kind().isIncident());
+        mqtt = Optional.empty();
+        assertThat(check(account(120))).hasSize(2);
+        mqtt = counts;
+        assertThat(check(account(180))).hasSize(2);
+        assertThat(check(account(960))).isEmpty();
+    }
+
+    @Test
     void aStalledOriginIsFoundUntilItCopiesAgain() {
         assertThat(check(source("stalled", 119))).isEmpty();
         assertThat(isWatched(source("stalled", 119))).isTrue();
@@ -470,7 +489,16 @@ class ReviewTest {
 
     private Facts facts(Sample sample) {
         return new Facts(
-                new SampleIndex(sample), production, 3, credentials, connected, sites, connectors, deadLetters, runs);
+                new SampleIndex(sample),
+                production,
+                3,
+                credentials,
+                connected,
+                sites,
+                connectors,
+                deadLetters,
+                runs,
+                mqtt);
     }
 
     private boolean isWatched(Sample sample) {

@@ -89,7 +89,7 @@ public record Plan(List<StreamMove> moves, List<String> obstacles, List<String> 
         if (!names.isEmpty()) {
             (names.stream().anyMatch(choice.only::contains) ? obstacles : notes)
                     .add(String.join(", ", names)
-                            + ": not moved. Penstock has no MQTT, so MQTT clients must stay at the origin.");
+                            + ": not moved. MQTT clients start with new sessions and without retained messages.");
         }
     }
 

@@ -114,7 +114,7 @@ class PlanTest {
         Side origin = side("2.15.3", "{}", stream("$MQTT_msgs", "'num_replicas':1"), stream("S", "'num_replicas':1"));
         Plan plan = Plan.of(origin, side("2.15.0", "{}"), ALL);
         assertThat(plan.moves()).extracting(StreamMove::name).containsExactly("S");
-        assertThat(plan.notes()).singleElement().asString().contains("MQTT clients must stay at the origin");
+        assertThat(plan.notes()).singleElement().asString().contains("MQTT clients start with new sessions");
         Plan.Choice asked = new Plan.Choice(Set.of("$MQTT_msgs"), Set.of(), 0, false);
         assertThat(Plan.of(origin, side("2.15.0", "{}"), asked).obstacles()).isEqualTo(plan.notes());
     }

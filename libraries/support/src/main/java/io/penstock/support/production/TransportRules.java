@@ -102,6 +102,7 @@ final class TransportRules {
             urls(prefix + "client-urls", "tls");
         }
         urls(prefix + "websocket-urls", "wss");
+        urls(prefix + "mqtt-urls", "mqtts");
     }
 
     private void urls(String key, String... schemes) {

@@ -73,6 +73,7 @@ class ProductionRulesTest {
             penstock.broker.urls=127.0.0.1.test:4222 | without verified TLS
             penstock.regions=eu,us; penstock.region.us.broker-urls=nats://c.test | penstock.region.us.broker-urls
             penstock.websocket-urls=ws://a.test | use wss://
+            penstock.mqtt-urls=mqtt://a.test | use mqtts://
             penstock.account-service.url=http://keys.test:8081 | use https://
             penstock.keystore.transit.url=http://vault.test | penstock.keystore.transit.url
             quarkus.oidc.auth-server-url=http://id.test/realms/penstock | quarkus.oidc.auth-server-url

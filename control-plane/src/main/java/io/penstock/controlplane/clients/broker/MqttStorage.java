@@ -1,0 +1,75 @@
+package io.penstock.controlplane.clients.broker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.protocol.mqtt.MqttStreams;
+import io.penstock.support.problem.ProblemException;
+import java.util.List;
+import java.util.Optional;
+
+/** Reaches an account's two MQTT streams, which the broker creates at first use and leaves out of its lists. */
+public final class MqttStorage {
+
+    private static final int JETSTREAM_OFF = 10039;
+
+    private final JetStream jetStream;
+    private final String account;
+
+    public MqttStorage(JetStream jetStream, String account) {
+        this.jetStream = jetStream;
+        this.account = account;
+    }
+
+    /** The info of one of the streams, if it exists. */
+    public Optional<JsonNode> info(String stream) {
+        try {
+            return JetStream.ifThere(() -> jetStream.stream(account, stream));
+        } catch (ProblemException refused) {
+            if (Integer.valueOf(JETSTREAM_OFF).equals(refused.params().get("err_code"))) {
+                return Optional.empty();
+            }
+            throw refused;
+        }
+    }
+
+    public List<JsonNode> infos() {
+        return MqttStreams.NAMES.stream().flatMap(name -> info(name).stream()).toList();
+    }
+
+    /** The counts of sessions and dropped messages; a missing node before first use. */
+    public JsonNode counts() {
+        return askQueue("MQTT_STATUS", null);
+    }
+
+    /** A missing node without a queue. That is checked first, because older nodes do not answer these requests. */
+    public JsonNode askQueue(String verb, JsonNode request) {
+        return info(MqttStreams.QUEUE)
+                .map(_ -> jetStream.call(account, "STREAM." + verb + "." + MqttStreams.QUEUE, request))
+                .orElse(MissingNode.getInstance());
+    }
+
+    /** Creates the queue if needed. */
+    public JsonNode configureQueue(long maxBytes, String discard) {
+        JsonNode queue = info(MqttStreams.QUEUE)
+                .orElseGet(() -> jetStream.ensure(
+                        account,
+                        "STREAM.CREATE." + MqttStreams.QUEUE,
+                        JsonNodeFactory.instance.objectNode().put("name", MqttStreams.QUEUE)));
+        ObjectNode config = queue.path("config").deepCopy();
+        return jetStream.ensure(
+                account,
+                "STREAM.UPDATE." + MqttStreams.QUEUE,
+                config.put("max_bytes", maxBytes).put("discard", discard));
+    }
+
+    /** Deletes both streams, and the copies that regions made while they were cut off. */
+    public void delete() {
+        for (JsonNode info : infos()) {
+            String request = "STREAM.DELETE." + info.at("/config/name").asText();
+            StreamPlace.namesakes(info).forEach(region -> jetStream.in(region).delete(account, request));
+            jetStream.of(info).delete(account, request);
+        }
+    }
+}

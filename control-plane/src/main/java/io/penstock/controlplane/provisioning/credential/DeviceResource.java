@@ -1,0 +1,336 @@
+package io.penstock.controlplane.provisioning.credential;
+
+import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Outcome;
+import io.penstock.controlplane.clients.region.Regions;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Returns;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
+import io.penstock.controlplane.platform.audit.Audit;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.controlplane.platform.web.Body;
+import io.penstock.controlplane.platform.web.Idempotency;
+import io.penstock.controlplane.platform.web.Names;
+import io.penstock.controlplane.platform.web.Paging;
+import io.penstock.controlplane.platform.web.RequestInfo;
+import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.controlplane.platform.web.Shown;
+import io.penstock.controlplane.provisioning.reconcile.Reconciler;
+import io.penstock.controlplane.tenants.account.AccountRepository;
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.web.Etags;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
+import jakarta.validation.constraints.NotNull;
+import jakarta.validation.constraints.Pattern;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.HeaderParam;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.UriInfo;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jboss.resteasy.reactive.RestResponse;
+
+/** MQTT devices: users with a bearer JWT that is limited to their topics. */
+@Path("/v1")
+@Tag("mqtt")
+@Produces("application/json")
+@RunOnVirtualThread
+public class DeviceResource {
+
+    /** Devices run unattended, so their JWTs last as long as any may. */
+    private static final String DEFAULT_TTL = Issuing.LONGEST.toHours() + "h";
+
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final AccountRepository accounts;
+    private final UserRepository rows;
+    private final Users users;
+    private final CredentialResource credentials;
+    private final DeviceGroups groups;
+    private final Issuing issuing;
+    private final Reconciler reconciler;
+    private final LedgerMirror ledger;
+    private final CredentialViews views;
+    private final Regions regions;
+    private final DryRuns dryRuns;
+    private final Paging paging;
+    private final Idempotency idempotency;
+    private final Audit audit;
+
+    DeviceResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            AccountRepository accounts,
+            UserRepository rows,
+            Users users,
+            CredentialResource credentials,
+            DeviceGroups groups,
+            Issuing issuing,
+            Reconciler reconciler,
+            LedgerMirror ledger,
+            CredentialViews views,
+            Regions regions,
+            DryRuns dryRuns,
+            Paging paging,
+            Idempotency idempotency,
+            Audit audit) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.accounts = accounts;
+        this.rows = rows;
+        this.users = users;
+        this.credentials = credentials;
+        this.groups = groups;
+        this.issuing = issuing;
+        this.reconciler = reconciler;
+        this.ledger = ledger;
+        this.views = views;
+        this.regions = regions;
+        this.dryRuns = dryRuns;
+        this.paging = paging;
+        this.idempotency = idempotency;
+        this.audit = audit;
+    }
+
+    @Schema(
+            input = true,
+            description = "Needs at least one topic filter. An empty list allows nothing.",
+            example =
+                    "{\"name\": \"press-7\", \"publish\": [\"plant/press-7/#\"], \"subscribe\": [\"commands/press-7\"]}")
+    public record MqttDeviceCreate(
+            @Doc(schema = "UserName")
+            @NotNull(message = "a name is needed")
+            @Pattern(regexp = Names.USER, message = Names.USER_RULE)
+            String name,
+
+            @Doc(value = "Filters of the topics that it may publish to.", maxItems = DeviceTopics.MAX_FILTERS)
+            List<String> publish,
+
+            @Doc(value = "Filters of the topics that it may subscribe to.", maxItems = DeviceTopics.MAX_FILTERS)
+            List<String> subscribe,
+
+            @Nullable @Doc(value = "Life of its passwords, 1m to 8760h; 8760h by default.", format = "duration-go")
+            String ttl) {}
+
+    @Schema(description = "A user of the account. The routes of users rotate, revoke and disable it.")
+    public record MqttDevice(
+            @Doc(id = "usr") String id,
+            @Doc(id = "acct") String accountId,
+            @Doc(id = "skg") String signingKeyGroupId,
+            @Doc(schema = "UserName") String name,
+            List<String> publish,
+            List<String> subscribe,
+
+            @Nullable @Doc(value = "Life of its passwords.", format = "duration-go")
+            String ttl,
+
+            @Doc(values = {"active", "disabled", "revoked"}) String state,
+
+            @Nullable @Doc("When its last password expires.")
+            Instant expiresAt,
+
+            @Nullable Instant lastConnectedAt,
+            Instant createdAt,
+            String etag)
+            implements Shown {
+
+        static MqttDevice of(CredentialViews.User user) {
+            DeviceTopics topics = DeviceTopics.ofTags(user.tags());
+            return new MqttDevice(
+                    user.id(),
+                    user.accountId(),
+                    user.signingKeyGroupId(),
+                    user.name(),
+                    topics.publish(),
+                    topics.subscribe(),
+                    user.jwtTtl(),
+                    user.state(),
+                    user.expiresAt(),
+                    user.lastConnectedAt(),
+                    user.createdAt(),
+                    user.etag());
+        }
+    }
+
+    @Schema(description = "The password and the commands are only in the first answer.")
+    public record MqttDeviceResult(
+            MqttDevice device,
+
+            @Nullable @Doc("Null when the service has no MQTT listener.")
+            String mqttUrl,
+
+            String username,
+            @Nullable @Doc("A bearer JWT.") String password,
+
+            @Nullable @Doc("A `mosquitto_pub` line; null without `mqtt_url` or topics to publish to.")
+            String publishCommand,
+
+            @Nullable @Doc("A `mosquitto_sub` line; null without `mqtt_url` or topics to subscribe to.")
+            String subscribeCommand,
+
+            @Nullable @Doc(values = CredentialResource.DELIVERED)
+            String code) {
+
+        /** @param password null for a replay */
+        static MqttDeviceResult of(MqttDevice device, String url, String password) {
+            DeviceCommands commands =
+                    url == null || password == null ? null : new DeviceCommands(url, device.name(), password);
+            return new MqttDeviceResult(
+                    device,
+                    url,
+                    device.name(),
+                    password,
+                    commands == null ? null : commands.publish(device.publish()),
+                    commands == null ? null : commands.subscribe(device.subscribe()),
+                    password == null ? CredentialResource.DELIVERED : null);
+        }
+
+        @Override
+        public String toString() {
+            return "MqttDeviceResult[" + device.id() + "]";
+        }
+    }
+
+    private record Created(UserEntity user, DeviceGroups.Prepared group, String url) {}
+
+    @GET
+    @Requires(Permission.CREDENTIALS_READ)
+    @Path("/accounts/{account}/mqtt/devices")
+    @Endpoint(id = "listMqttDevices", summary = "List MQTT devices")
+    public Paging.Page<MqttDevice> list(
+            @PathParam("account") String account, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
+        Window window = paging.window(uri);
+        ledger.refresh(
+                tenancy.onResource(request.principal(), account, scope -> accounts.get(scope, account).orgId), account);
+        return tenancy.onResource(request.principal(), account, scope -> {
+            List<String> groupIds = groups.ids(account);
+            List<UserEntity> found = name == null
+                    ? rows.window(scope, "accountId", account, window, "groupId in ?4", groupIds)
+                    : rows.window(scope, "accountId", account, window, "groupId in ?4 and name = ?5", groupIds, name);
+            var page = paging.page(window, found, row -> row.id, row -> row);
+            return new Paging.Page<>(
+                    views.users(page.data()).stream().map(MqttDevice::of).toList(), page.page());
+        });
+    }
+
+    @POST
+    @Requires(Permission.CREDENTIALS_WRITE)
+    @Path("/accounts/{account}/mqtt/devices")
+    @Consumes("application/json")
+    @Endpoint(
+            id = "createMqttDevice",
+            summary = "Create an MQTT device and its password",
+            description =
+                    "An account's first device also creates the signing-key group `mqtt-devices` and turns `bearer_tokens_allowed` on,"
+                            + " which needs the permissions for those changes.",
+            parameters = "IdemKeyRequired")
+    @Returns(status = 201, headers = "Location")
+    public RestResponse<MqttDeviceResult> create(
+            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<MqttDeviceCreate> body) {
+        MqttDeviceCreate form = body.read();
+        DeviceTopics topics = DeviceTopics.checked(form.publish(), form.subscribe());
+        if (dryRun) {
+            return DryRuns.answer(dryRuns.of(account, scope -> {
+                Created created = createUser(scope, account, form, topics);
+                return Outcome.created(MqttDevice.of(views.user(created.user())))
+                        .warning(created.group().changes().toArray(String[]::new));
+            }));
+        }
+        return idempotency.onceRequired(body.bytes(), () -> {
+            Created created =
+                    tenancy.onResource(request.principal(), account, scope -> createUser(scope, account, form, topics));
+            Issuing.Result issued = issue(created);
+            MqttDevice device = MqttDevice.of(issued.user());
+            return new Idempotency.Answer<>(
+                    201,
+                    MqttDeviceResult.of(device, created.url(), issued.jwt()),
+                    MqttDeviceResult.of(device, created.url(), null),
+                    null,
+                    path(device.id()));
+        });
+    }
+
+    @GET
+    @Requires(Permission.CREDENTIALS_READ)
+    @Path("/mqtt-devices/{device}")
+    @Endpoint(id = "getMqttDevice", summary = "Read an MQTT device")
+    public RestResponse<MqttDevice> get(@PathParam("device") @Doc(id = "usr") String id) {
+        return Etags.ok(find(id));
+    }
+
+    @DELETE
+    @Requires(Permission.CREDENTIALS_WRITE)
+    @Path("/mqtt-devices/{device}")
+    @Endpoint(
+            id = "deleteMqttDevice",
+            summary = "Delete an MQTT device and revoke its passwords",
+            description = "Its session and retained messages stay.",
+            parameters = "IfMatchRequired")
+    public RestResponse<Object> delete(
+            @PathParam("device") @Doc(id = "usr") String id,
+            @HeaderParam("If-Match") String ifMatch,
+            @QueryParam("dry_run") boolean dryRun) {
+        return credentials.delete(find(id).id(), ifMatch, dryRun);
+    }
+
+    private Created createUser(Scope scope, String account, MqttDeviceCreate form, DeviceTopics topics) {
+        DeviceGroups.Prepared group = groups.prepare(scope, account);
+        String ttl = form.ttl() == null ? DEFAULT_TTL : form.ttl();
+        UserEntity user = users.create(
+                scope, account, new Users.Settings(form.name(), group.groupId(), null, ttl, topics.tags(), null));
+        audit.success(
+                scope,
+                "mqtt_device.created",
+                path(user.id),
+                Map.of("name", user.name, "publish", topics.publish(), "subscribe", topics.subscribe()));
+        return new Created(
+                user,
+                group,
+                regions.home(accounts.get(scope, account).homeRegion).mqttUrl().orElse(null));
+    }
+
+    /** A device that gets no password is deleted, so that the request can be repeated with the same name. */
+    private Issuing.Result issue(Created created) {
+        UserEntity user = created.user();
+        try {
+            if (!created.group().synced()) {
+                reconciler.now(user.orgId, user.accountId);
+            }
+            return issuing.issue(user.id, new Issuing.Wish(null, null, null));
+        } catch (RuntimeException failed) {
+            tenancy.onResource(request.principal(), user.accountId, scope -> {
+                users.bury(scope, user.id, 0);
+                return null;
+            });
+            throw failed;
+        }
+    }
+
+    private MqttDevice find(String id) {
+        return tenancy.onResource(request.principal(), id, scope -> {
+            UserEntity user = rows.get(scope, id);
+            if (!groups.ids(user.accountId).contains(user.groupId)) {
+                throw ProblemException.notFound();
+            }
+            return MqttDevice.of(views.user(user));
+        });
+    }
+
+    private static String path(String id) {
+        return "/v1/mqtt-devices/" + id;
+    }
+}

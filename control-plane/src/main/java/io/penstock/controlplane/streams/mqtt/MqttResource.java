@@ -1,0 +1,223 @@
+package io.penstock.controlplane.streams.mqtt;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.MqttStorage;
+import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Outcome;
+import io.penstock.controlplane.platform.api.Doc;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.api.Tag;
+import io.penstock.controlplane.platform.audit.BrokerAudit;
+import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.web.Body;
+import io.penstock.controlplane.platform.web.Requires;
+import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.protocol.mqtt.MqttStreams;
+import io.penstock.support.web.Etags;
+import io.penstock.support.web.Tagged;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.annotation.Nullable;
+import jakarta.validation.constraints.Min;
+import jakarta.validation.constraints.Pattern;
+import jakarta.ws.rs.Consumes;
+import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.HeaderParam;
+import jakarta.ws.rs.PATCH;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jboss.resteasy.reactive.RestResponse;
+
+/** An account's MQTT figures and the settings of its queue. */
+@Path("/v1/accounts/{account}/mqtt")
+@Tag("mqtt")
+@Produces("application/json")
+@RunOnVirtualThread
+public class MqttResource {
+
+    private static final long MIN_QUEUE_BYTES = 1024;
+
+    private final AccountAccess access;
+    private final JetStream jetStream;
+    private final BrokerAudit audit;
+    private final DryRuns dryRuns;
+
+    MqttResource(AccountAccess access, JetStream jetStream, BrokerAudit audit, DryRuns dryRuns) {
+        this.access = access;
+        this.jetStream = jetStream;
+        this.audit = audit;
+        this.dryRuns = dryRuns;
+    }
+
+    @Schema
+    public record MqttStatus(
+            @Doc("False until a client connects or a setting is changed.")
+            boolean started,
+
+            long sessions,
+            long connectedSessions,
+            long queuedMessages,
+            long queuedBytes,
+            long retainedMessages,
+            long retainedBytes,
+            @Doc("The reasons that have occurred.") List<MqttDrops> dropped,
+            long queueMaxBytes,
+            @Doc(values = {"old", "new"}) String queueDiscard,
+            @Doc("Of the settings.") String etag)
+            implements Tagged {}
+
+    @Schema(input = true, description = "Merge patch. Null restores a default.")
+    public record MqttPatch(
+            @Nullable
+            @Doc(
+                    "Size of the queue of QoS 1 and 2 messages; 256 MiB by default. Only stored bytes count against the account.")
+            @Min(value = MIN_QUEUE_BYTES, message = "at least 1024 bytes")
+            Long queueMaxBytes,
+
+            @Nullable
+            @Doc(
+                    value = "A full queue drops its oldest messages (`old`, the default) or refuses publishes (`new`).",
+                    values = {"old", "new"})
+            @Pattern(regexp = "old|new", message = "old or new")
+            String queueDiscard) {}
+
+    record QueueSettings(long queueMaxBytes, String queueDiscard) {
+
+        static final QueueSettings DEFAULT = new QueueSettings(MqttStreams.DEFAULT_QUEUE_BYTES, "old");
+
+        static QueueSettings of(JsonNode queue) {
+            return queue.isMissingNode()
+                    ? DEFAULT
+                    : new QueueSettings(
+                            queue.at("/config/max_bytes").asLong(),
+                            queue.at("/config/discard").asText());
+        }
+
+        QueueSettings patched(ObjectNode raw, MqttPatch patch) {
+            return new QueueSettings(
+                    raw.has("queue_max_bytes")
+                            ? Objects.requireNonNullElse(patch.queueMaxBytes(), DEFAULT.queueMaxBytes)
+                            : queueMaxBytes,
+                    raw.has("queue_discard")
+                            ? Objects.requireNonNullElse(patch.queueDiscard(), DEFAULT.queueDiscard)
+                            : queueDiscard);
+        }
+
+        String etag() {
+            return Etags.ofContent(queueMaxBytes + " " + queueDiscard);
+        }
+    }
+
+    @GET
+    @Requires(Permission.STREAMS_READ)
+    @Endpoint(id = "getMqtt", summary = "Read the MQTT figures and queue settings")
+    public RestResponse<MqttStatus> get(@PathParam("account") String account) {
+        return Etags.ok(status(storage(account, Permission.STREAMS_READ)));
+    }
+
+    @PATCH
+    @Requires(Permission.STREAMS_WRITE)
+    @Consumes({"application/merge-patch+json", "application/json"})
+    @Endpoint(id = "updateMqtt", summary = "Change the MQTT queue's settings")
+    public RestResponse<MqttStatus> update(
+            @PathParam("account") String account,
+            @HeaderParam("If-Match") String ifMatch,
+            @QueryParam("dry_run") boolean dryRun,
+            Body<MqttPatch> body) {
+        MqttPatch patch = body.read();
+        MqttStorage storage = storage(account, Permission.STREAMS_WRITE);
+        JsonNode queue = info(storage, MqttStreams.QUEUE);
+        QueueSettings before = QueueSettings.of(queue);
+        Etags.check(ifMatch, before.etag());
+        QueueSettings after = before.patched(body.object(), patch);
+        if (dryRun) {
+            Outcome<QueueSettings> outcome = Outcome.changed(before, after);
+            long excess = queue.at("/state/bytes").asLong() - after.queueMaxBytes();
+            return DryRuns.answer(dryRuns.view(
+                    excess > 0
+                            ? outcome.affecting(Map.of("bytes", excess))
+                                    .warning("The oldest queued messages are dropped.")
+                            : outcome));
+        }
+        if (!after.equals(before)) {
+            audit.around(
+                    account,
+                    "mqtt.updated",
+                    path(account),
+                    Map.of("queue_max_bytes", after.queueMaxBytes(), "queue_discard", after.queueDiscard()),
+                    () -> storage.configureQueue(after.queueMaxBytes(), after.queueDiscard()));
+        }
+        return Etags.ok(status(storage));
+    }
+
+    @DELETE
+    @Requires(Permission.STREAMS_WRITE)
+    @Endpoint(
+            id = "deleteMqttData",
+            summary = "Delete all MQTT sessions, queued and retained messages, and the queue's settings",
+            description =
+                    "This cannot be undone. Devices keep their passwords, and the next connection starts afresh in the home region.",
+            parameters = "IfMatchRequired")
+    public RestResponse<Object> delete(
+            @PathParam("account") String account,
+            @HeaderParam("If-Match") String ifMatch,
+            @QueryParam("dry_run") boolean dryRun) {
+        MqttStorage storage = storage(account, Permission.STREAMS_WRITE);
+        MqttStatus status = status(storage);
+        Etags.require(ifMatch, status.etag());
+        Map<String, Object> affected = Map.of(
+                "consumers",
+                status.sessions(),
+                "messages",
+                Long.toString(status.queuedMessages() + status.retainedMessages()));
+        if (dryRun) {
+            return DryRuns.answer(DryRuns.action(affected));
+        }
+        audit.around(account, "mqtt.deleted", path(account), affected, () -> {
+            storage.delete();
+            return MissingNode.getInstance();
+        });
+        return RestResponse.noContent();
+    }
+
+    static String path(String account) {
+        return "/v1/accounts/" + account + "/mqtt";
+    }
+
+    private MqttStorage storage(String account, Permission permission) {
+        access.require(account, permission);
+        return new MqttStorage(jetStream, account);
+    }
+
+    private static MqttStatus status(MqttStorage storage) {
+        JsonNode queue = info(storage, MqttStreams.QUEUE);
+        JsonNode retained = info(storage, MqttStreams.RETAINED);
+        JsonNode counts = storage.counts();
+        QueueSettings settings = QueueSettings.of(queue);
+        return new MqttStatus(
+                !queue.isMissingNode(),
+                counts.path("sessions").asLong(),
+                counts.path("connected").asLong(),
+                queue.at("/state/messages").asLong(),
+                queue.at("/state/bytes").asLong(),
+                retained.at("/state/messages").asLong(),
+                retained.at("/state/bytes").asLong(),
+                MqttDrops.of(counts).stream().filter(drops -> drops.count() > 0).toList(),
+                settings.queueMaxBytes(),
+                settings.queueDiscard(),
+                settings.etag());
+    }
+
+    private static JsonNode info(MqttStorage storage, String stream) {
+        return storage.info(stream).orElse(MissingNode.getInstance());
+    }
+}

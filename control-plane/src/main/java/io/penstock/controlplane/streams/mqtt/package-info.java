@@ -1,0 +1,2 @@
+/** An account's MQTT queue, sessions and retained messages. */
+package io.penstock.controlplane.streams.mqtt;
