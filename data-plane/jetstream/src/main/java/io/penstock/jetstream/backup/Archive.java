@@ -9,6 +9,7 @@ import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -45,6 +46,9 @@ final class Archive {
     /** What a first reading of a tar archive found; null for format 2. */
     private TarSnapshot tar;
 
+    /** Whether the stream is an MQTT queue, whose sessions follow the state. */
+    private boolean mqtt;
+
     private JsonNode state;
     private long firstSequence;
     private long lastSequence;
@@ -76,6 +80,10 @@ final class Archive {
         try (InputStream in = open()) {
             ArchiveEntries reader = entries(in);
             int consumers = state(reader.next());
+            mqtt = config.name().equals(MqttStreams.QUEUE);
+            if (mqtt) {
+                mqttSessions(reader.next(), into);
+            }
             for (int i = 0; i < consumers; i++) {
                 consumer(reader.nextConsumer(), into, rules, limit);
             }
@@ -103,6 +111,9 @@ final class Archive {
         try (InputStream in = open()) {
             ArchiveEntries reader = entries(in);
             int consumers = state(reader.next());
+            if (mqtt) {
+                reader.next();
+            }
             for (int i = 0; i < consumers; i++) {
                 reader.nextConsumer();
             }
@@ -184,6 +195,17 @@ final class Archive {
             throw new ArchiveException(ArchiveEntry.STATE + ": " + field + " is " + value);
         }
         return value.asLong();
+    }
+
+    private static void mqttSessions(ArchiveEntry entry, RestoredStream into) throws ArchiveException {
+        if (!entry.name().equals(ArchiveEntry.MQTT_SESSIONS) || entry.sequence() != 0) {
+            throw new ArchiveException("this is not the backup of an MQTT queue: it has no sessions");
+        }
+        try {
+            into.mqttSessions(entry.body());
+        } catch (IllegalArgumentException | IllegalStateException | IndexOutOfBoundsException e) {
+            throw new ArchiveException("the MQTT sessions cannot be read: " + e.getMessage());
+        }
     }
 
     private void consumer(ConsumerEntry entry, RestoredStream into, UnaryOperator<ConsumerConfig> rules, int limit)

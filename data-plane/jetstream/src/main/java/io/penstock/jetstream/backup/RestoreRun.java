@@ -190,6 +190,9 @@ final class RestoreRun {
         if (rest.hasSchemas() && !terms.schemas()) {
             throw new RefusedException(SchemaChange.notUpgraded());
         }
+        if (rest.hasMqttSessions() && !terms.mqtt()) {
+            throw new ArchiveException("MQTT sessions need all servers of the cluster to be upgraded");
+        }
         byte[] end = archive.end(rest, config);
         if (end.length > MOST_END) {
             throw new ArchiveException(

@@ -43,9 +43,15 @@ public final class Restores {
      * @param mostBytes most bytes of the archive, -1 for any number
      * @param spills whether the stream archives, so that the backup may be larger than the disk
      * @param schemas whether every node knows schemas
+     * @param mqtt whether every node knows MQTT sessions
      */
     public record Terms(
-            UnaryOperator<ConsumerConfig> rules, int consumers, long mostBytes, boolean spills, boolean schemas) {}
+            UnaryOperator<ConsumerConfig> rules,
+            int consumers,
+            long mostBytes,
+            boolean spills,
+            boolean schemas,
+            boolean mqtt) {}
 
     /**
      * A request for a restore.

@@ -7,10 +7,12 @@ import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamStateInfo;
+import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.storage.FrozenMessages;
 import io.penstock.storage.StorageException;
 import java.util.Collection;
@@ -63,7 +65,8 @@ public final class Snapshots {
         Stream<ArchiveEntry> head = Stream.concat(
                 Stream.of(new FeatureEntry(machine.features(), machine.schemas()))
                         .map(features -> new ArchiveEntry(ArchiveEntry.STATE, now, 0, 0, features.addedTo(state))),
-                request.noConsumers() ? Stream.empty() : consumers(stream, now));
+                Stream.concat(
+                        mqttSessions(machine, now), request.noConsumers() ? Stream.empty() : consumers(stream, now)));
         StreamStateInfo shown = show.apply(frozen, machine.consumers().size());
         answer.accept(shown);
         ObjectNode begun = JetStreamJson.object();
@@ -81,6 +84,18 @@ public final class Snapshots {
             account.advisories().backup(COMPLETE, name, ended, origin);
         });
         stream.attach(run);
+    }
+
+    /** Freezes the sessions of an MQTT queue now. The backup's thread encodes them. */
+    private static Stream<ArchiveEntry> mqttSessions(StreamMachine machine, long now) {
+        if (!machine.config().name().equals(MqttStreams.QUEUE)) {
+            return Stream.empty();
+        }
+        return Stream.of(machine.mqtt().freeze()).map(frozen -> {
+            ByteWriter out = new ByteWriter(4096);
+            frozen.accept(out);
+            return new ArchiveEntry(ArchiveEntry.MQTT_SESSIONS, now, 0, 0, out.toBytes());
+        });
     }
 
     /** Freezes the consumers now. The backup's thread encodes them as it reads the answer. */

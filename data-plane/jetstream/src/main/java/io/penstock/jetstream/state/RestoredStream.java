@@ -5,6 +5,7 @@ import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePosition;
+import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
@@ -93,6 +94,14 @@ public final class RestoredStream {
 
     public void schemas(long generation, byte[] bundle) {
         scratch.schemas().set(generation, bundle);
+    }
+
+    public void mqttSessions(byte[] encoded) {
+        scratch.mqtt().decode(new ByteReader(encoded));
+    }
+
+    public boolean hasMqttSessions() {
+        return scratch.messages().hasMqtt();
     }
 
     public boolean hasSchemas() {

@@ -150,6 +150,11 @@ public final class BackupRequests {
         long archived = spills ? Resources.archiveRoom(account.context()) : 0;
         boolean unlimited = most < 0 || archived > Long.MAX_VALUE - SLACK - most;
         return new Restores.Terms(
-                check, limit, unlimited ? -1 : most + archived + SLACK, spills, group.clusterKnowsSchemas());
+                check,
+                limit,
+                unlimited ? -1 : most + archived + SLACK,
+                spills,
+                group.clusterKnowsSchemas(),
+                group.clusterKnowsMqtt());
     }
 }

@@ -273,6 +273,9 @@ public final class MqttSessionState {
     static MqttSessionState decode(ByteReader in) {
         MqttSessionState session = new MqttSessionState(in.varint(), in.text(), in.bool(), MqttAttachment.decode(in));
         session.subscribe(Lists.decode(in, MqttSubscription::decode));
+        if (session.subscriptions.size() > MAX_FILTERS) {
+            throw new IllegalArgumentException("a session has more than " + MAX_FILTERS + " filters");
+        }
         session.cursor = in.varint();
         session.lastPacketId = (int) in.varint();
         Lists.decodeRows(in, session.inFlight, FLIGHT_WIDTH);

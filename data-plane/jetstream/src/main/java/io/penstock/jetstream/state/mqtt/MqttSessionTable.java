@@ -25,6 +25,9 @@ public final class MqttSessionTable {
     /** Sessions and shared groups together. */
     public static final int MAX_SESSIONS = 100_000;
 
+    /** Leaves room for the keys that {@link QueueInterest} derives from ids. */
+    private static final long MAX_ID = 1L << 54;
+
     private static final int DROP_WIDTH = 3;
 
     private final SortedPages<String, MqttSessionState> sessions = new SortedPages<>(MqttSessionState::name);
@@ -362,10 +365,25 @@ public final class MqttSessionTable {
     /** Fills an empty table. */
     public void decode(ByteReader in) {
         lastId = in.varint();
+        if (lastId < 0 || lastId > MAX_ID) {
+            throw new IllegalArgumentException("the last session id is " + lastId);
+        }
         sweep.decode(in);
         Lists.decodeRows(in, drops, DROP_WIDTH);
-        Lists.decode(in, MqttSessionState::decode).forEach(this::add);
-        Lists.decode(in, MqttSessionState::decode).forEach(this::add);
+        Lists.decode(in, MqttSessionState::decode).forEach(this::addDecoded);
+        Lists.decode(in, MqttSessionState::decode).forEach(this::addDecoded);
         Lists.decode(in, MqttDueWill::decode).forEach(this::putWill);
+    }
+
+    /** A backup comes from outside, and the indexes rely on unique ids and names. */
+    private void addDecoded(MqttSessionState session) {
+        if (session.id() <= 0
+                || session.id() > lastId
+                || byId.containsKey(session.id())
+                || byId.size() >= MAX_SESSIONS
+                || (session.isGroup() ? groups : sessions).get(session.name()) != null) {
+            throw new IllegalArgumentException("session " + session.id() + " is a duplicate or out of range");
+        }
+        add(session);
     }
 }

@@ -4,6 +4,7 @@ import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.List;
+import java.util.Set;
 
 /**
  * One topic filter of a session.
@@ -21,6 +22,12 @@ public record MqttSubscription(
         boolean retainAsPublished,
         int identifier,
         long start) {
+
+    public MqttSubscription {
+        if (patterns.isEmpty() || Set.copyOf(patterns).size() < patterns.size() || patterns.contains("")) {
+            throw new IllegalArgumentException("filter " + filter + " has the patterns " + patterns);
+        }
+    }
 
     public boolean shared() {
         return filter.startsWith("$share/");
