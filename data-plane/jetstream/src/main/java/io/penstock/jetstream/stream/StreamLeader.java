@@ -7,6 +7,7 @@ import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.consumer.ConsumerLeader;
 import io.penstock.jetstream.consumer.LedConsumers;
 import io.penstock.jetstream.consumer.context.ConsumerGroup;
+import io.penstock.jetstream.consumer.context.Dispatcher;
 import io.penstock.jetstream.group.DeferredCleanup;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.LeaderTask;
@@ -146,6 +147,11 @@ public final class StreamLeader implements StreamEvents {
     /** Runs a request once this node holds the lease, or once another node leads. */
     public void whenSure(Runnable request) {
         consumerGroup.dispatcher().whenSure(request);
+    }
+
+    /** Shares the loop's time for deliveries among the group's accounts. */
+    public Dispatcher dispatcher() {
+        return consumerGroup.dispatcher();
     }
 
     /** Tells the account that this node leads a replicated stream and its consumers. */

@@ -13,7 +13,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /** Encodes the values that several messages share. */
-final class Fields {
+public final class Fields {
     /** The positions in these lists are the codes on the wire, so new values go at the end. */
     static final List<Failure> FAILURES =
             List.of(Failure.UNAVAILABLE, Failure.LIMIT, Failure.REJECTED, Failure.TAKEN_OVER, Failure.REMOVED);
@@ -27,7 +27,8 @@ final class Fields {
         return out.latin(message.subject()).block(message.headers()).block(message.payload());
     }
 
-    static ByteWriter write(ByteWriter out, Will will) {
+    /** Sessions store their wills in this form too. */
+    public static ByteWriter write(ByteWriter out, Will will) {
         out.bool(will != null);
         return will == null
                 ? out
@@ -60,7 +61,7 @@ final class Fields {
         return new MqttMessage(in.latin(), in.block(), in.block());
     }
 
-    static Will will(ByteReader in) {
+    public static Will will(ByteReader in) {
         return in.bool() ? new Will(message(in), in.u8(), in.bool(), in.varint(), in.varint() - 1) : null;
     }
 

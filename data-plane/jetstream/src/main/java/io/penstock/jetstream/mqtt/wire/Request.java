@@ -2,6 +2,7 @@ package io.penstock.jetstream.mqtt.wire;
 
 import io.penstock.broker.mqtt.port.Acknowledgement;
 import io.penstock.broker.mqtt.port.Attach;
+import io.penstock.broker.mqtt.port.Loss;
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.broker.mqtt.port.TopicSubscription;
 import io.penstock.protocol.binary.ByteReader;
@@ -41,6 +42,14 @@ public sealed interface Request {
 
     record Ack(long connection, Sent sent, Acknowledgement kind) implements Request {}
 
+    /** Adds to the account's dropped messages. It belongs to no connection, and a repeat counts again. */
+    record Count(Loss loss, long messages) implements Request {
+        @Override
+        public long connection() {
+            return 0;
+        }
+    }
+
     default byte[] encode() {
         ByteWriter out = switch (this) {
             case Connect(long _, Attach a, int maxSessions) ->
@@ -66,6 +75,7 @@ public sealed interface Request {
                 Fields.write(
                         begin(7, r.message.size()).varint(r.serial).u8(r.qos).varint(r.packetId), r.message);
             case Release r -> begin(8, 0).varint(r.packetId);
+            case Count r -> begin(10, 0).text(r.loss.name()).varint(r.messages);
             case Ack r -> r.sent.write(begin(9, 0)).u8(Fields.ACKS.indexOf(r.kind));
         };
         return out.toBytes();
@@ -92,6 +102,7 @@ public sealed interface Request {
             case 7 -> new Publish(connection, in.varint(), in.u8(), (int) in.varint(), Fields.message(in));
             case 8 -> new Release(connection, (int) in.varint());
             case 9 -> new Ack(connection, Sent.read(in), Fields.ACKS.get(in.u8()));
+            case 10 -> new Count(Loss.valueOf(in.text()), in.varint());
             default -> throw new IllegalArgumentException("unknown MQTT request " + type);
         };
     }
