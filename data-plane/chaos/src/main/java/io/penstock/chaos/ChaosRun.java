@@ -6,6 +6,7 @@ import io.penstock.chaos.fault.FailingStore;
 import io.penstock.chaos.fault.Fault;
 import io.penstock.chaos.fault.Scene;
 import io.penstock.chaos.host.ChaosCluster;
+import io.penstock.chaos.host.ChaosNode;
 import io.penstock.chaos.host.Client;
 import io.penstock.chaos.host.Terms;
 import io.penstock.chaos.workload.ArchiveLoad;
@@ -60,6 +61,9 @@ final class ChaosRun {
                 (thread, failure) -> violations.add("rig", thread.getName() + " ended early: " + failure));
         try (ChaosCluster cluster = new ChaosCluster(3, folder, executable, jetStream);
                 TestingS3 store = archive ? startStore(cluster) : null) {
+            if (kind == Workload.Kind.W6) {
+                cluster.nodes().forEach(ChaosNode::listenForMqtt);
+            }
             cluster.start();
             if (cluster.awaitHealthy(START) == null) {
                 throw new IllegalStateException(
@@ -132,7 +136,14 @@ final class ChaosRun {
             throws InterruptedException {
         try (Client client = cluster.connect("app")) {
             long end = System.nanoTime() + faults.toNanos();
-            return fault.strike(new Scene(cluster, random, client.nats(), workload.stream(), violations, end));
+            return fault.strike(new Scene(
+                    cluster,
+                    random,
+                    client.nats(),
+                    workload.stream(),
+                    () -> workload.leader(client.nats()),
+                    violations,
+                    end));
         } catch (IOException | IllegalStateException e) {
             violations.add("proof", fault + ": " + e.getMessage());
             return 0;

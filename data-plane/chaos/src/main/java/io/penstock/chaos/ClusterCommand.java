@@ -41,7 +41,11 @@ final class ClusterCommand implements Callable<Integer> {
     @Option(names = "--seed", description = "Seed that selects workloads and faults. Default: random.")
     private Long seed;
 
-    @Option(names = "--workload", split = ",", description = "Only these: ${COMPLETION-CANDIDATES}.")
+    @Option(
+            names = "--workload",
+            split = ",",
+            defaultValue = "W1,W2,W3,W4,W5",
+            description = "Any of ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}.")
     private List<Workload.Kind> workloads;
 
     @Option(names = "--fault", split = ",", description = "Only these: ${COMPLETION-CANDIDATES}.")
@@ -53,7 +57,7 @@ final class ClusterCommand implements Callable<Integer> {
     @Option(names = "--report", description = "Writes the runs as JSON to this file.")
     private Path report;
 
-    private record Cell(Workload.Kind workload, Fault fault) {}
+    record Cell(Workload.Kind workload, Fault fault) {}
 
     @Override
     public Integer call() throws Exception {
@@ -63,7 +67,7 @@ final class ClusterCommand implements Callable<Integer> {
         List<Cell> cells = new ArrayList<>();
         while (cells.size() < runs) {
             List<Cell> round = new ArrayList<>();
-            for (Workload.Kind workload : workloads == null ? Arrays.asList(Workload.Kind.values()) : workloads) {
+            for (Workload.Kind workload : workloads) {
                 for (Fault fault : faults == null ? Arrays.asList(Fault.values()) : faults) {
                     round.add(new Cell(workload, fault));
                 }
@@ -73,7 +77,7 @@ final class ClusterCommand implements Callable<Integer> {
         }
         List<RunReport> reports = new ArrayList<>();
         for (Cell cell : cells.subList(0, runs)) {
-            reports.add(run(cell, random.nextLong()));
+            reports.add(run(place, cell, seconds, archive, random.nextLong()));
             if (report != null) {
                 Files.writeString(
                         report,
@@ -86,7 +90,7 @@ final class ClusterCommand implements Callable<Integer> {
         return reports.stream().allMatch(RunReport::passed) ? 0 : 1;
     }
 
-    private RunReport run(Cell cell, long runSeed) throws Exception {
+    static RunReport run(Place place, Cell cell, int seconds, boolean archive, long runSeed) throws Exception {
         Path folder = place.folder(cell.workload() + "-" + cell.fault() + "-" + Long.toHexString(runSeed));
         RunReport result = new ChaosRun(
                         place.server(), folder, place.jetStream(), Duration.ofSeconds(5), Duration.ofSeconds(seconds))
@@ -114,7 +118,7 @@ final class ClusterCommand implements Callable<Integer> {
         }
     }
 
-    private static void summary(List<RunReport> reports) {
+    static void summary(List<RunReport> reports) {
         List<Long> gaps = reports.stream().map(RunReport::longestGapMillis).toList();
         System.out.printf(
                 "%d runs, %d operations acknowledged, %d strikes, longest gap p50 %d ms, max %d ms%n",

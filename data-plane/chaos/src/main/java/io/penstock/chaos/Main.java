@@ -13,7 +13,8 @@ import picocli.CommandLine.Command;
             RollingCommand.class,
             DrillCommand.class,
             EdgeCommand.class,
-            RegionsCommand.class
+            RegionsCommand.class,
+            MqttCommand.class
         },
         description = "A cluster of three server processes under faults.")
 public final class Main {

@@ -8,29 +8,37 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
 
 /**
  * What a fault works on.
  *
  * @param random decides who is hit and when
  * @param stream the stream under load
+ * @param leader finds the node that faults prefer; empty when it is unknown
  * @param violations for what a fault checks by itself
  * @param endNanos when faults end, on {@link System#nanoTime}
  */
 public record Scene(
-        ChaosCluster cluster, Random random, Connection client, String stream, Violations violations, long endNanos) {
+        ChaosCluster cluster,
+        Random random,
+        Connection client,
+        String stream,
+        Supplier<String> leader,
+        Violations violations,
+        long endNanos) {
     /** A node picked at random. */
     ChaosNode anyNode() {
         List<ChaosNode> nodes = cluster.nodes();
         return nodes.get(random.nextInt(nodes.size()));
     }
 
-    /** The stream's leader half of the time, when it is known. */
+    /** The leader half of the time, when it is known. */
     ChaosNode leaderOrAny() {
         if (random.nextBoolean()) {
-            String leader = Leaders.of(client, stream);
-            if (!leader.isEmpty()) {
-                return cluster.node(leader);
+            String name = leader.get();
+            if (!name.isEmpty()) {
+                return cluster.node(name);
             }
         }
         return anyNode();

@@ -4,12 +4,14 @@ import io.penstock.testkit.StrictBroker;
 import io.penstock.testkit.faults.PowerLossDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +21,7 @@ public final class ChaosNode implements AutoCloseable {
     /** Bytes in files that the account {@code SMALL} may have, each replica counted. It may have one stream. */
     public static final int SMALL_ACCOUNT_BYTES = 30_000;
 
+    private static final int MQTT_PORT = 1883;
     private static final HttpClient HTTP =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
 
@@ -50,6 +53,20 @@ public final class ChaosNode implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Adds an MQTT listener to the installed configuration. */
+    public void listenForMqtt() {
+        try {
+            Files.writeString(
+                    folder.resolve("node.conf"), "mqtt { port: " + MQTT_PORT + " }\n", StandardOpenOption.APPEND);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public InetSocketAddress mqttAddress() {
+        return new InetSocketAddress(network.address(number), MQTT_PORT);
     }
 
     private String configuration(String extra) {

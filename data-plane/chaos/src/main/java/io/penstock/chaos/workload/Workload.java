@@ -1,6 +1,8 @@
 package io.penstock.chaos.workload;
 
+import io.nats.client.Connection;
 import io.penstock.chaos.check.Violations;
+import io.penstock.chaos.fault.Leaders;
 import io.penstock.chaos.host.ChaosCluster;
 import java.time.Duration;
 import java.util.Random;
@@ -36,6 +38,11 @@ public interface Workload {
     /** The stream that carries it. */
     String stream();
 
+    /** Returns the name of the leader that faults aim at, or nothing when it is unknown. */
+    default String leader(Connection client) {
+        return Leaders.of(client, stream());
+    }
+
     /** What the subjects of the stream begin with, without the last dot. */
     String prefix();
 
@@ -53,7 +60,9 @@ public interface Workload {
         /** Compare-and-set on the keys of a bucket. */
         W4,
         /** A mirror, two sources and dead letters, each stream in a group of its own. */
-        W5;
+        W5,
+        /** MQTT publishers at QoS 1 and 2, persistent subscribers, a shared group and a stream. */
+        W6;
 
         /** Clients of this kind. */
         public Workload create(ChaosCluster cluster, Random random, Violations violations) {
@@ -63,6 +72,7 @@ public interface Workload {
                 case W3 -> ConsumedWorkload.interest(cluster, violations);
                 case W4 -> new KeyValueWorkload(cluster, random.nextLong(), violations);
                 case W5 -> new CopiesWorkload(cluster, random, violations);
+                case W6 -> new MqttWorkload(cluster, random, violations);
             };
         }
     }
