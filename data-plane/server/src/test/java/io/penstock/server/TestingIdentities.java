@@ -59,6 +59,15 @@ final class TestingIdentities {
 
     /** A bearer token of the system account that is valid only from this network. */
     String systemBearer(String network) {
+        return bearer(system, pair(KeyType.USER), network);
+    }
+
+    /** A bearer token for this user in the account with JetStream, valid on loopback. */
+    String bearer(NKeyPair user) {
+        return bearer(account, user, "127.0.0.0/8");
+    }
+
+    private String bearer(NKeyPair of, NKeyPair user, String network) {
         UserLimits limits = new UserLimits(
                 UserLimits.UNLIMITED.permissions(),
                 List.of(network),
@@ -70,7 +79,7 @@ final class TestingIdentities {
                 true,
                 false,
                 List.of());
-        return sign(UserClaims.of(pair(KeyType.USER).publicKey(), "bearer", "", limits, List.of()), system);
+        return sign(UserClaims.of(user.publicKey(), "bearer", "", limits, List.of()), of);
     }
 
     String signed(AccountClaims claims) {

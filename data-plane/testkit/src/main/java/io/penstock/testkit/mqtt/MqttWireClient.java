@@ -69,6 +69,10 @@ public final class MqttWireClient implements AutoCloseable {
         return connack;
     }
 
+    public int version() {
+        return version;
+    }
+
     public Packet connack() {
         return connack;
     }
