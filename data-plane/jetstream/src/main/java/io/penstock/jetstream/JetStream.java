@@ -1,9 +1,11 @@
 package io.penstock.jetstream;
 
+import io.penstock.broker.Broker;
 import io.penstock.broker.internal.AccountListener;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.mqtt.port.MqttSessions;
 import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.ReplicatedLog;
 import io.penstock.jetstream.account.Account;
@@ -20,6 +22,7 @@ import io.penstock.jetstream.host.DroppedPublishes;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.OwnStreams;
+import io.penstock.jetstream.mqtt.node.NodeSessions;
 import io.penstock.jetstream.node.DiskRoom;
 import io.penstock.jetstream.node.NodeLoops;
 import io.penstock.jetstream.node.NodeStorage;
@@ -256,6 +259,14 @@ public final class JetStream implements AutoCloseable {
     /** Answers the system account's requests on a server outside a cluster. */
     public void serveSystem(InternalClient system) {
         purges = catalog.serveSystem(system);
+    }
+
+    /** The sessions for a broker's MQTT connections. Call it once. */
+    public MqttSessions mqtt(Broker broker) {
+        return new NodeSessions(hosts, () -> broker.options().mqtt(), name -> {
+            var account = broker.accounts().find(name);
+            return account == null ? 0 : account.limits().maxConnections();
+        });
     }
 
     public JetStreamOptions options() {
