@@ -1,5 +1,5 @@
 # Sourced by ./penstock: simulations of streams, consumers, metadata and elections by seeds.
-SIMULATIONS="stream replicated deadletters sourcing schemas cluster balancer metadata elections"
+SIMULATIONS="stream replicated deadletters sourcing schemas mqtt cluster balancer metadata elections"
 
 sim_help() {
   cat <<'EOF'
@@ -15,6 +15,7 @@ Tells how far it is, each seed that fails at once, and all of them in the end; p
   cluster     four nodes with metadata: lost disks, members that come and go
   archive     only the runs of the four above that archive their streams in a failing object store
   schemas     three nodes: schema checks and producer headers under the faults of replicated
+  mqtt        three nodes: MQTT sessions, takeovers and wills under the faults of replicated
   balancer    100 modelled nodes that join, fail, drain and fill: the plan heals, spreads and comes to rest
   metadata    the metadata's log and snapshots on three nodes
   elections   three or five voters: kills, pauses and cut links; no two leases at once, a leader soon after
@@ -28,6 +29,7 @@ sim_test() {
     sourcing) echo SourcingSimulationTest ;;
     deadletters) echo DeadLetterSimulationTest ;;
     schemas) echo SchemaSimulationTest ;;
+    mqtt) echo MqttSimulationTest ;;
     cluster) echo ClusterSimulationTest ;;
     archive) echo '*SimulationTest#*Archived*' ;;
     balancer) echo BalancerSimulationTest ;;
