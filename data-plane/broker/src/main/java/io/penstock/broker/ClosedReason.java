@@ -44,7 +44,9 @@ public enum ClosedReason {
     SLOW_CONSUMER_NODE_MEMORY("Slow Consumer (Node Memory)"),
     SUBSCRIPTION_MEMORY_EXCEEDED("Subscription Memory Exceeded"),
     INPUT_MEMORY_EXCEEDED("Input Memory Exceeded"),
-    OUT_OF_MEMORY("Server Out Of Memory");
+    OUT_OF_MEMORY("Server Out Of Memory"),
+    MQTT_STORAGE_UNAVAILABLE("MQTT Storage Unavailable"),
+    MQTT_LIMIT_EXCEEDED("MQTT Limit Exceeded");
 
     private final String text;
 

@@ -15,6 +15,11 @@ public interface MessageTarget {
         return false;
     }
 
+    /** Whether it stores messages in a stream. */
+    default boolean isStream() {
+        return false;
+    }
+
     /** Whether it records its step in a trace. Only then does it get messages that must not be delivered. */
     default boolean takesTraces() {
         return false;

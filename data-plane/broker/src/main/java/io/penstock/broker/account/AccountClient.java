@@ -107,6 +107,11 @@ final class AccountClient implements InternalClient {
 
         @Override
         public boolean takesTraces() {
+            return isStream();
+        }
+
+        @Override
+        public boolean isStream() {
             return handler instanceof StreamHandler;
         }
     }

@@ -68,7 +68,7 @@ public final class ConnectionSubscriptions {
         boolean management = connection.identity().management();
         SubscriptionEntry sub = new SubscriptionEntry(
                 account, subject, queue, SubscriptionTarget.Client.of(connection, sid, management));
-        sub.setFilter(permissions.denyFilter(subject, queue));
+        sub.setFilter(connection.denyFilter(subject, queue));
         sub.setCost(cost);
         bySid.put(sid, sub);
         account.graph().add(sub);
@@ -118,7 +118,7 @@ public final class ConnectionSubscriptions {
                 errors.add(ErrorText.subscriptionRemoved(sub.pattern(), sub.queue(), sub.sid()));
                 continue;
             }
-            DenyFilter filter = permissions.denyFilter(sub.pattern(), sub.queue());
+            DenyFilter filter = connection.denyFilter(sub.pattern(), sub.queue());
             if (filter != null || sub.filter() != null) {
                 sub.setFilter(filter);
                 sub.account().graph().filterChanged(sub);

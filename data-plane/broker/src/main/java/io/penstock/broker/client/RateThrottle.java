@@ -34,7 +34,7 @@ public final class RateThrottle {
     private PublishLimiter limiter;
 
     /** Of the last message. */
-    private PublishKind kind;
+    private PublishKind kind = PublishKind.MESSAGE;
 
     /** The message that waits, which the parser still describes; else null. */
     private byte[] held;

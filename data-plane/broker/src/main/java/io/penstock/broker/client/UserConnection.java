@@ -10,6 +10,7 @@ import io.penstock.broker.Subscription;
 import io.penstock.broker.UserLimits;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.permission.DenyFilter;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.routing.AccountLane;
 import io.penstock.broker.routing.ClientEndpoint;
@@ -80,6 +81,11 @@ public abstract class UserConnection extends AccountConnection implements Client
 
     /** Called after a reload of the node's options. */
     protected void optionsChanged() {}
+
+    /** Returns what a subscription must not receive, or null. */
+    protected DenyFilter denyFilter(String pattern, String queue) {
+        return permissions().denyFilter(pattern, queue);
+    }
 
     void unsubscribed(String sid) {}
 

@@ -37,6 +37,9 @@ public final class Envelope implements RoutedMessage {
     /** The cluster behind the leaf link by which it entered this account; empty for other messages. */
     private final Slice leafCluster = new Slice();
 
+    /** The length of a reply subject that is hidden at the moment, else 0. */
+    private int hiddenReplyLength;
+
     private RoutingAccount account;
     private Origin source;
     private int subjectHash;
@@ -79,6 +82,7 @@ public final class Envelope implements RoutedMessage {
         mapped = false;
         fromRegion = false;
         broken = false;
+        hiddenReplyLength = 0;
         shown.clear();
         queues.clear();
         leafCluster.clear();
@@ -105,6 +109,26 @@ public final class Envelope implements RoutedMessage {
             reply.set(checked(text));
         }
         content.dropTail();
+    }
+
+    /** Hides the reply subject if it is only for the account's streams. */
+    void hideStreamReply() {
+        if (ManagementSubjects.isStreamReply(reply)) {
+            hiddenReplyLength = reply.length();
+            setReply(null);
+        }
+    }
+
+    /** Restores a hidden reply subject, for a stream or another node. */
+    void showStreamReply() {
+        if (hiddenReplyLength > 0) {
+            reply.set(reply.bytes(), reply.offset(), hiddenReplyLength);
+            hiddenReplyLength = 0;
+        }
+    }
+
+    boolean hidesStreamReply() {
+        return hiddenReplyLength > 0;
     }
 
     /** Shows receivers another subject than the one it is routed by. */

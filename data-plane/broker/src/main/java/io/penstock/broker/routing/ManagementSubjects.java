@@ -9,6 +9,10 @@ import java.nio.charset.StandardCharsets;
  * routes. Only management connections may use a management inbox. Allocates nothing.
  */
 public final class ManagementSubjects {
+    /** Prefix of the reply subjects on which streams acknowledge MQTT publishes. Other receivers see no reply. */
+    public static final String STREAM_REPLY_PREFIX = Management.INBOX_PREFIX + "puback.";
+
+    private static final byte[] STREAM_REPLY = bytes(STREAM_REPLY_PREFIX);
     private static final byte[] INBOX = bytes(Management.INBOX_PREFIX);
     private static final byte[] JETSTREAM = bytes("$JS.");
     private static final byte[] SYSTEM = bytes("$SYS.");
@@ -19,6 +23,10 @@ public final class ManagementSubjects {
 
     public static boolean isInbox(Slice subject) {
         return subject.length() > INBOX.length && subject.at(MARK) == '_' && subject.startsWith(INBOX);
+    }
+
+    static boolean isStreamReply(Slice reply) {
+        return isInbox(reply) && reply.startsWith(STREAM_REPLY);
     }
 
     /** Whether it is an API request of the control plane or a reply to it. Data that it writes is neither. */

@@ -76,6 +76,7 @@ public final class Router {
 
     private int deliverAll(Envelope message, DeliveryPlan plan) {
         message.setHidden(ManagementSubjects.isHidden(message));
+        message.hideStreamReply();
         message.choices().clear();
         if (message.trace() != null && !message.isHidden()) {
             TraceSteps.denied(message);
@@ -114,7 +115,13 @@ public final class Router {
             message.choices().add(place, group.name);
             return 0;
         }
-        return message.cameOverRoute() ? relay.passOn(message, plan, group) : 0;
+        if (!message.cameOverRoute()) {
+            return 0;
+        }
+        message.showStreamReply();
+        int reached = relay.passOn(message, plan, group);
+        message.hideStreamReply();
+        return reached;
     }
 
     /** The place of the connected region with members whose round trip is the shortest. */
@@ -148,6 +155,7 @@ public final class Router {
         if (!message.crossesRoutes()) {
             return 0;
         }
+        message.showStreamReply();
         // Everybody here has it already. Headers of the server's own messages may be a client's, as in a republish.
         if (!message.isRemote()
                 && (message.connection() != null || message.headersLength() > 0)
@@ -187,6 +195,12 @@ public final class Router {
         if (message.isHidden() && !ManagementSubjects.mayReceive(sub)) {
             return 0;
         }
+        if (message.hidesStreamReply() && isOwnStream(sub)) {
+            message.showStreamReply();
+            int reached = deliver(message, hop);
+            message.hideStreamReply();
+            return reached;
+        }
         if (message.trace() != null) {
             return deliverTraced(message, hop);
         }
@@ -194,6 +208,12 @@ public final class Router {
         return sub.target() instanceof SubscriptionTarget.Client client
                 ? deliverToClient(message, hop, client)
                 : deliverToHandler(message, hop, (SubscriptionTarget.Handler) sub.target());
+    }
+
+    private static boolean isOwnStream(SubscriptionEntry sub) {
+        return !sub.isShadow()
+                && sub.target() instanceof SubscriptionTarget.Handler handler
+                && handler.function().isStream();
     }
 
     private int deliverTraced(Envelope message, DeliveryPlan.Hop hop) {

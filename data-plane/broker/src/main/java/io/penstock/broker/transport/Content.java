@@ -71,6 +71,11 @@ public final class Content {
         payload.set(payloadBytes);
     }
 
+    public void set(byte[] headerBytes, Slice payloadBytes) {
+        setHeaders(headerBytes);
+        payload.set(payloadBytes);
+    }
+
     public void set(Content other) {
         headers.set(other.headers);
         payload.set(other.payload);
@@ -122,16 +127,18 @@ public final class Content {
         /** Headers, payload and line end. */
         WITH_HEADERS,
         /** Payload and line end. */
-        PAYLOAD
+        PAYLOAD,
+        /** The payload without a line end. */
+        BARE_PAYLOAD
     }
 
     /** Bytes that count as the message's size. */
     int billedLength(Form form) {
-        return form == Form.PAYLOAD ? payload.length() : length();
+        return form == Form.TAIL || form == Form.WITH_HEADERS ? length() : payload.length();
     }
 
     int encodedLength(Form form) {
-        return form == Form.TAIL ? tail.length() : billedLength(form) + 2;
+        return form == Form.TAIL ? tail.length() : billedLength(form) + (form == Form.BARE_PAYLOAD ? 0 : 2);
     }
 
     int copyTo(byte[] out, int at, Form form) {
@@ -142,6 +149,9 @@ public final class Content {
         int start = form == Form.WITH_HEADERS ? headers.copyTo(out, at) : at;
         copyPayload(out, start);
         int p = start + payload.length();
+        if (form == Form.BARE_PAYLOAD) {
+            return p;
+        }
         out[p] = '\r';
         out[p + 1] = '\n';
         return p + 2;
@@ -156,7 +166,9 @@ public final class Content {
             headers.copyTo(target);
         }
         copy(payload, target);
-        target.writeShort('\r' << 8 | '\n');
+        if (form != Form.BARE_PAYLOAD) {
+            target.writeShort('\r' << 8 | '\n');
+        }
     }
 
     private void copy(Slice part, ByteBuf target) {

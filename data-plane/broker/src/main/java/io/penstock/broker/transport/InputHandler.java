@@ -266,7 +266,7 @@ public abstract class InputHandler extends ChannelInboundHandlerAdapter {
     }
 
     /** Runs a task when everything that was read so far is processed. */
-    public final void afterInput(Runnable task) {
+    public void afterInput(Runnable task) {
         if (isIdle()) {
             task.run();
         } else {
@@ -274,7 +274,8 @@ public abstract class InputHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void settleMemory() {
+    /** Charges what the input holds now; not while parsing. */
+    public final void settleMemory() {
         trim();
         long waiting = deferredBytes + offset + (decoder == null ? 0 : decoder.backlog());
         connection.inputMemory().update(waiting + partialBytes(), waiting + announcedBytes());

@@ -17,6 +17,53 @@ public final class MqttTopics {
         return convert(topic, false);
     }
 
+    /** Overwrites an ordinary ASCII topic with its subject. Returns false, and changes nothing, for any other topic. */
+    public static boolean toSubjectInPlace(byte[] bytes, int offset, int length) {
+        int end = offset + length;
+        byte previous = '/';
+        for (int i = offset; i < end; i++) {
+            byte b = bytes[i];
+            if (b <= '+' || b == '.' || b == '>' || b == 0x7F || (b == '/' && previous == '/')) {
+                return false;
+            }
+            previous = b;
+        }
+        if (previous == '/' || length > MAX_TOPIC_BYTES) {
+            return false;
+        }
+        for (int i = offset; i < end; i++) {
+            if (bytes[i] == '/') {
+                bytes[i] = '.';
+            }
+        }
+        return true;
+    }
+
+    /** Whether a subject maps to a topic name that MQTT clients accept. */
+    public static boolean hasTopic(String subject) {
+        boolean ascii = true;
+        for (int i = 0; i < subject.length(); i++) {
+            char c = subject.charAt(i);
+            if (c < ' ' || c == 0x7F || c == '+' || c == '#') {
+                return false;
+            }
+            ascii &= c < 0x80;
+        }
+        return subject.length() <= 0xFFFF
+                && !subject.equals("/")
+                && (ascii || Subjects.fromUtf8(Subjects.toUtf8(subject)).equals(subject));
+    }
+
+    /** The number of bytes that {@link #writeTopic} writes. */
+    public static int topicLength(byte[] subject, int offset, int length) {
+        for (int i = offset; i < offset + length; i++) {
+            if (subject[i] == '/') {
+                return writeTopic(subject, offset, length, new byte[length], 0);
+            }
+        }
+        return length;
+    }
+
     public static String toTopic(String subject) {
         byte[] bytes = subject.getBytes(StandardCharsets.ISO_8859_1);
         int length = writeTopic(bytes, 0, bytes.length, bytes, 0);

@@ -1,0 +1,87 @@
+package io.penstock.broker.mqtt;
+
+import io.penstock.broker.client.UserConnection;
+import io.penstock.broker.mqtt.port.Loss;
+import io.penstock.broker.mqtt.port.MqttSession;
+import io.penstock.broker.routing.MessageHead;
+import io.penstock.broker.transport.Content;
+import io.penstock.broker.transport.Lane;
+import io.penstock.broker.transport.Outbox;
+import io.penstock.broker.transport.Slice;
+import io.penstock.protocol.mqtt.MqttTopics;
+
+/** Writes PUBLISH packets straight into a lane's output for one client. Any lane may call. */
+final class PublishEncoder {
+    private final UserConnection connection;
+    private final MqttSession session;
+    private final boolean version5;
+    private final long maxPacketBytes;
+
+    PublishEncoder(AttachedClient client) {
+        this.connection = client.connection();
+        this.session = client.session();
+        this.version5 = client.terms().version5();
+        this.maxPacketBytes = Math.min(client.terms().maxPacketBytes(), VariableInteger.MAX);
+    }
+
+    static int firstByte(int qos, boolean duplicate, boolean retain) {
+        return 0x30 | (duplicate ? 8 : 0) | qos << 1 | (retain ? 1 : 0);
+    }
+
+    /**
+     * Encodes a message's properties, and permits the answer to a request. Returns null in version 3.1.1.
+     *
+     * @param reply the message's reply subject, or null
+     */
+    byte[] properties(Lane from, MessageProperties properties, String reply, Match match) {
+        if (!version5) {
+            return null;
+        }
+        if (connection.permissions().responses() != null) {
+            String answer = reply == null ? properties.responseSubject() : reply;
+            if (answer != null) {
+                from.outbox(connection).addReply(answer);
+            }
+        }
+        return properties.encode(reply, match.identifiers());
+    }
+
+    /**
+     * Returns false, and counts the loss, if the packet is larger than the client accepts.
+     *
+     * @param packetId 0 at QoS 0
+     */
+    boolean write(Lane from, int firstByte, int packetId, Slice subject, byte[] properties, Content content) {
+        int topicLength = MqttTopics.topicLength(subject.bytes(), subject.offset(), subject.length());
+        int head = 2
+                + topicLength
+                + (packetId == 0 ? 0 : 2)
+                + (properties == null ? 0 : VariableInteger.size(properties.length) + properties.length);
+        int remaining = head + content.payloadLength();
+        int fixed = 1 + VariableInteger.size(remaining);
+        if ((long) fixed + remaining > maxPacketBytes) {
+            session.count(Loss.DELIVERY_TOO_LARGE);
+            return false;
+        }
+        Outbox outbox = from.outbox(connection);
+        byte[] out = outbox.beginMessage(fixed + head, content, Content.Form.BARE_PAYLOAD);
+        int at = outbox.position();
+        out[at] = (byte) firstByte;
+        at = writeShort(topicLength, out, VariableInteger.write(remaining, out, at + 1));
+        at = MqttTopics.writeTopic(subject.bytes(), subject.offset(), subject.length(), out, at);
+        if (packetId != 0) {
+            at = writeShort(packetId, out, at);
+        }
+        if (properties != null) {
+            at = MessageHead.copy(properties, out, VariableInteger.write(properties.length, out, at));
+        }
+        outbox.endMessage(at, content, Content.Form.BARE_PAYLOAD);
+        return true;
+    }
+
+    private static int writeShort(int value, byte[] out, int at) {
+        out[at] = (byte) (value >> 8);
+        out[at + 1] = (byte) value;
+        return at + 2;
+    }
+}

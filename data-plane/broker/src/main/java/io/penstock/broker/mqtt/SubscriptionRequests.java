@@ -1,0 +1,189 @@
+package io.penstock.broker.mqtt;
+
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttSubscribeMessage;
+import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
+import io.netty.handler.codec.mqtt.MqttTopicSubscription;
+import io.penstock.broker.mqtt.port.Result;
+import io.penstock.broker.mqtt.port.TopicSubscription;
+import io.penstock.broker.transport.ErrorText;
+import io.penstock.protocol.mqtt.InvalidTopicException;
+import io.penstock.protocol.mqtt.TopicFilter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Handles SUBSCRIBE and UNSUBSCRIBE, one at a time, and keeps the stored session in step. On the connection's loop. */
+final class SubscriptionRequests {
+    /** More than a session can hold, so that a client still learns which filters were too many. */
+    static final int MAX_FILTERS_PER_PACKET = 2 * TopicSubscription.MAX_PER_SESSION;
+
+    private static final short NO_SUBSCRIPTION_EXISTED = 0x11;
+
+    /** @param before the subscription that it replaces, or null */
+    private record Granted(int index, TopicSubscription subscription, TopicSubscription before, boolean replays) {}
+
+    private final AttachedClient client;
+    private final SubscriptionTable table;
+    private final RetainedReplay replay;
+
+    SubscriptionRequests(AttachedClient client, SubscriptionTable table, RetainedReplay replay) {
+        this.client = client;
+        this.table = table;
+        this.replay = replay;
+    }
+
+    /** Puts stored subscriptions into force as far as the present user may have them. */
+    void restore(List<TopicSubscription> stored) {
+        for (TopicSubscription subscription : stored) {
+            if (table.put(subscription) != null
+                    && TopicFilter.parse(subscription.filter()).isShared()) {
+                // A member that cannot receive would take messages away from the rest of its group.
+                unsubscribe(List.of(subscription.filter()), _ -> {});
+            }
+        }
+    }
+
+    void check(MqttSubscribeMessage packet) {
+        checkCount(packet.payload().topicSubscriptions().size());
+        PacketException.require(identifier(packet, -1) != 0, "a subscription identifier cannot be 0");
+        for (MqttTopicSubscription asked : packet.payload().topicSubscriptions()) {
+            MqttSubscriptionOption option = asked.option();
+            PacketException.require(
+                    client.terms().version5() || option.equals(MqttSubscriptionOption.onlyFromQos(option.qos())),
+                    "subscription options need MQTT 5");
+            PacketException.require(
+                    !option.isNoLocal() || !asked.topicFilter().startsWith("$share/"),
+                    "a shared subscription cannot have No Local");
+        }
+    }
+
+    static void checkCount(int filters) {
+        PacketException.require(filters > 0, "the packet has no topic filter");
+        if (filters > MAX_FILTERS_PER_PACKET) {
+            throw new PacketException(
+                    Reason.QUOTA_EXCEEDED, "a packet can have at most " + MAX_FILTERS_PER_PACKET + " topic filters");
+        }
+    }
+
+    private static int identifier(MqttSubscribeMessage packet, int absent) {
+        return (int) PacketCodec.number(
+                packet.idAndPropertiesVariableHeader().properties(), MqttProperties.SUBSCRIPTION_IDENTIFIER, absent);
+    }
+
+    void subscribe(MqttSubscribeMessage packet, Runnable done) {
+        List<MqttTopicSubscription> asked = packet.payload().topicSubscriptions();
+        int[] codes = new int[asked.size()];
+        List<Granted> granted = new ArrayList<>();
+        List<String> problems = new ArrayList<>();
+        for (int i = 0; i < codes.length; i++) {
+            Refusal refusal = grant(i, asked.get(i), identifier(packet, 0), granted);
+            codes[i] = refusal == null ? granted.getLast().subscription.qos() : refusal.reason().code;
+            if (refusal != null) {
+                problems.add(refusal.text());
+            }
+        }
+        Consumer<Result<Void>> stored = result -> {
+            if (result instanceof Result.Failed<Void> failed) {
+                takeBack(granted, codes, Refusal.of(failed));
+                problems.add(failed.reason());
+            } else {
+                granted.stream().filter(Granted::replays).forEach(one -> replay.start(one.subscription));
+            }
+            client.connection()
+                    .send(client.codec()
+                            .suback(
+                                    packet.variableHeader().messageId(),
+                                    codes,
+                                    problems.isEmpty() ? null : problems.getFirst()));
+            done.run();
+        };
+        if (granted.isEmpty()) {
+            stored.accept(Result.OK);
+        } else {
+            client.session()
+                    .subscribe(
+                            granted.stream().map(Granted::subscription).toList(),
+                            client.events().callback(stored));
+        }
+    }
+
+    /** Adds the subscription to the table and to {@code granted}, or returns why not. */
+    private Refusal grant(int index, MqttTopicSubscription asked, int identifier, List<Granted> granted) {
+        boolean shared;
+        try {
+            shared = TopicFilter.parse(asked.topicFilter()).isShared();
+        } catch (InvalidTopicException e) {
+            client.connection().refuse("Invalid MQTT Topic Filter: " + e.getMessage());
+            return new Refusal(Reason.FILTER_INVALID, e.getMessage());
+        }
+        SubscriptionTable.Entry before = table.find(asked.topicFilter());
+        if (before == null && table.all().size() >= TopicSubscription.MAX_PER_SESSION) {
+            client.connection().refuse(ErrorText.SUBSCRIPTIONS);
+            return new Refusal(
+                    Reason.QUOTA_EXCEEDED,
+                    "a session can have at most " + TopicSubscription.MAX_PER_SESSION + " subscriptions");
+        }
+        MqttSubscriptionOption option = asked.option();
+        int qos = Math.min(option.qos().value(), shared || client.options().downgradeQos2Subscribe() ? 1 : 2);
+        boolean replays = switch (option.retainHandling()) {
+            case SEND_AT_SUBSCRIBE -> !shared;
+            case SEND_AT_SUBSCRIBE_IF_NOT_YET_EXISTS -> !shared && before == null;
+            case DONT_SEND_AT_SUBSCRIBE -> false;
+        };
+        TopicSubscription subscription = new TopicSubscription(
+                asked.topicFilter(), qos, option.isNoLocal(), option.isRetainAsPublished(), identifier);
+        Granted change = new Granted(index, subscription, before == null ? null : before.subscription(), replays);
+        Refusal refusal = table.put(subscription);
+        if (refusal == null) {
+            granted.add(change);
+        } else {
+            undo(change);
+        }
+        return refusal;
+    }
+
+    private void takeBack(List<Granted> granted, int[] codes, Refusal refusal) {
+        if (refusal.isUncertain()) {
+            client.closer().accept(refusal);
+            return;
+        }
+        for (Granted change : granted.reversed()) {
+            undo(change);
+            codes[change.index] = refusal.reason().code;
+        }
+    }
+
+    private void undo(Granted change) {
+        if (change.before == null) {
+            table.remove(change.subscription.filter());
+        } else {
+            table.put(change.before);
+        }
+    }
+
+    /** {@code done} gets a reason code for each filter. */
+    void unsubscribe(List<String> filters, Consumer<short[]> done) {
+        short[] codes = new short[filters.size()];
+        List<String> removed = new ArrayList<>();
+        for (int i = 0; i < codes.length; i++) {
+            if (table.remove(filters.get(i))) {
+                removed.add(filters.get(i));
+                replay.cancel(filters.get(i));
+            } else {
+                codes[i] = NO_SUBSCRIPTION_EXISTED;
+            }
+        }
+        if (removed.isEmpty()) {
+            done.accept(codes);
+            return;
+        }
+        client.session().unsubscribe(removed, client.events().callback(result -> {
+            if (result instanceof Result.Failed<Void> failed) {
+                client.closer().accept(Refusal.of(failed));
+            } else {
+                done.accept(codes);
+            }
+        }));
+    }
+}
