@@ -255,7 +255,8 @@ suite_tools() {
     *) echo java maven node go kill openssl ;;
   esac
   case $1 in
-    lint | console | provider | quick | services) ;;
+    lint | console | provider | quick) ;;
+    services) echo mosquitto ;;
     acceptance | terraform) echo terraform ;;
     wire) echo weed mosquitto && fault_tools ;;
     faults | chaos) fault_tools ;;
