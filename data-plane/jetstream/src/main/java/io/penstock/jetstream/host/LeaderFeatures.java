@@ -1,5 +1,6 @@
 package io.penstock.jetstream.host;
 
+import io.penstock.jetstream.mqtt.leader.MqttLeader;
 import io.penstock.jetstream.mqtt.retained.RetainedLeader;
 import io.penstock.jetstream.schedule.Scheduler;
 import io.penstock.jetstream.sourcing.SourceLinks;
@@ -11,6 +12,8 @@ import java.util.List;
 /** The features that a stream's leader may run. */
 final class LeaderFeatures {
     static final List<StreamFeature.Kind> ALL = List.of(
+            new StreamFeature.Kind(
+                    MqttLeader.class, config -> config.name().equals(MqttStreams.QUEUE), MqttLeader::new),
             new StreamFeature.Kind(
                     RetainedLeader.class, config -> config.name().equals(MqttStreams.RETAINED), RetainedLeader::new),
             new StreamFeature.Kind(

@@ -26,7 +26,7 @@ public final class PubAcks {
     }
 
     /** The array is valid until the next call. */
-    byte[] accepted(long sequence, boolean duplicate) {
+    public byte[] accepted(long sequence, boolean duplicate) {
         byte[] tail = duplicate ? DUPLICATE : END;
         int digits = digits(sequence);
         int length = prefix.length + digits + tail.length;

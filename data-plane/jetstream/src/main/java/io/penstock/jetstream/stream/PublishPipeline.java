@@ -12,6 +12,7 @@ import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.schedule.Schedule;
 import io.penstock.jetstream.stream.schema.SchemaGate;
+import io.penstock.jetstream.stream.usage.Ingest;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
@@ -336,6 +337,10 @@ final class PublishPipeline {
     /** Messages that wait to be stored. */
     long waiting() {
         return writer.ingest().messages();
+    }
+
+    Ingest ingest() {
+        return writer.ingest();
     }
 
     StreamQuota quota() {

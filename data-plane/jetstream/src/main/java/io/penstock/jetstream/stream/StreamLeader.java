@@ -21,6 +21,7 @@ import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.schema.SchemaGate;
+import io.penstock.jetstream.stream.usage.Ingest;
 import io.penstock.jetstream.stream.usage.StreamUsage;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -522,6 +523,10 @@ public final class StreamLeader implements StreamEvents {
     public String identity() {
         boolean restarted = machine.isVolatile() && group.leaderSince() > machine.created();
         return NatsHash.identity(restarted ? group.leaderSince() : machine.created());
+    }
+
+    public Ingest ingest() {
+        return publishes.ingest();
     }
 
     public StreamQuota quota() {

@@ -1,0 +1,109 @@
+package io.penstock.jetstream.mqtt.leader;
+
+import io.penstock.broker.mqtt.port.MqttMessage;
+import io.penstock.broker.mqtt.port.Queued;
+import io.penstock.jetstream.mqtt.wire.Reply;
+import io.penstock.jetstream.mqtt.wire.Request;
+import io.penstock.jetstream.state.mqtt.MqttOutcome;
+import io.penstock.jetstream.state.mqtt.MqttRecord;
+import io.penstock.jetstream.state.mqtt.MqttSessionState;
+import io.penstock.jetstream.state.mqtt.MqttSubscription;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.mqtt.TopicFilter;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Answers the requests of a connection that owns its session. */
+record Connection(QueueContext queue, Recipient recipient, Outbox outbox, String clientId, long session, long epoch) {
+    /** A generous estimate of a subscription's heap, to ask the account's memory for. */
+    private static final int SUBSCRIPTION_BYTES = 2_048;
+
+    void publish(Request.Publish request, Consumer<Reply> reply) {
+        int packetId = request.qos() == 2 ? request.packetId() : 0;
+        MqttMessage message = request.message();
+        MqttRecord record = new MqttRecord.Publish(
+                session,
+                epoch,
+                request.serial(),
+                packetId,
+                MqttRecord.Message.of(message.subject(), message.headers(), message.payload()));
+        queue.write(record, outcome -> {
+            if (outcome instanceof MqttOutcome.Refused
+                    && ownsSession()
+                    && state().isRepeat(request.serial(), packetId)) {
+                // A refusal would tell the client that a stored message is missing.
+                queue.propose(record, repeated -> reply.accept(published(repeated, packetId)));
+            } else {
+                reply.accept(published(outcome, packetId));
+            }
+        });
+    }
+
+    private Reply published(MqttOutcome outcome, int packetId) {
+        if (!(outcome instanceof MqttOutcome.Published(long sequence, boolean duplicate))) {
+            return Replies.of(outcome, "the MQTT queue refused the message");
+        }
+        return new Reply.Published(
+                packetId == 0
+                        ? Queued.AT_LEAST_ONCE
+                        : new Queued(duplicate, "mqtt-" + Long.toHexString(queue.id()) + "-" + sequence));
+    }
+
+    void release(int packetId, Consumer<Reply> reply) {
+        queue.propose(
+                new MqttRecord.Release(session, epoch, packetId),
+                outcome -> reply.accept(
+                        outcome == MqttOutcome.Status.STALE
+                                ? Replies.DETACHED
+                                : new Reply.Released(outcome == MqttOutcome.Status.DONE)));
+    }
+
+    void subscribe(Request.Subscribe request, Consumer<Reply> reply) {
+        List<String> held =
+                state().subscriptions().stream().map(MqttSubscription::filter).toList();
+        long added = request.subscriptions().stream()
+                .filter(each -> !held.contains(each.filter()))
+                .count();
+        ApiError noMemory = added == 0 ? null : queue.account().memoryRefusal(added * SUBSCRIPTION_BYTES);
+        if (noMemory != null) {
+            reply.accept(Replies.refused(noMemory));
+            return;
+        }
+        List<MqttSubscription> wanted = request.subscriptions().stream()
+                .map(each -> new MqttSubscription(
+                        each.filter(),
+                        TopicFilter.parse(each.filter()).patterns(),
+                        each.qos(),
+                        each.noLocal(),
+                        each.retainAsPublished(),
+                        each.identifier(),
+                        0))
+                .toList();
+        changeSubscriptions(new MqttRecord.Subscribe(session, epoch, wanted, request.maxSessions()), reply);
+    }
+
+    void unsubscribe(List<String> filters, Consumer<Reply> reply) {
+        changeSubscriptions(new MqttRecord.Unsubscribe(session, epoch, filters), reply);
+    }
+
+    private void changeSubscriptions(MqttRecord record, Consumer<Reply> reply) {
+        queue.propose(record, outcome -> {
+            outbox.subscriptionsChanged();
+            reply.accept(Replies.of(
+                    outcome, "the session has too many filters, or the account too many sessions and shared groups"));
+        });
+    }
+
+    void dropWill(Consumer<Reply> reply) {
+        queue.propose(new MqttRecord.DropWill(session, epoch), _ -> reply.accept(Replies.DONE));
+    }
+
+    boolean ownsSession() {
+        MqttSessionState state = state();
+        return state != null && state.epoch() == epoch && state.owner() != null;
+    }
+
+    private MqttSessionState state() {
+        return queue.table().get(session);
+    }
+}

@@ -1,0 +1,210 @@
+package io.penstock.jetstream.mqtt.leader;
+
+import io.penstock.broker.mqtt.port.MqttMessage;
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.state.ApplyResult;
+import io.penstock.jetstream.state.PublishResult;
+import io.penstock.jetstream.state.RecordApplier;
+import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.header.HeaderEdits;
+import io.penstock.jetstream.state.mqtt.MqttDrop;
+import io.penstock.jetstream.state.mqtt.MqttOutcome;
+import io.penstock.jetstream.state.mqtt.MqttRecord;
+import io.penstock.jetstream.state.mqtt.MqttSessionTable;
+import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.jetstream.stream.StreamWriter;
+import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.mqtt.MqttHeaders;
+import io.penstock.storage.StreamStore;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** The queue's log, timers and memory for one run of the leader. Nothing calls back after {@link #close}. */
+final class QueueContext {
+    /** Bounds the delivery steps that wait for the log, so that a broadcast leaves room for connects and publishes. */
+    private static final int MAX_UNLOGGED_STEPS = 2_048;
+    /** Applying a step takes about as long as storing this many bytes. */
+    private static final int STEP_WEIGHT_BYTES = 256;
+
+    private final StreamLeader stream;
+    private final Runnable failed;
+    private final Set<GroupLoop.Timer> timers = new HashSet<>();
+    private final WaitList logRoom;
+    private int unloggedSteps;
+    private long chargedBytes;
+    private boolean open = true;
+
+    /** @param failed runs when a record has no outcome; the context has closed by then */
+    QueueContext(StreamLeader stream, Runnable failed) {
+        this.stream = stream;
+        this.failed = failed;
+        this.logRoom = new WaitList(stream, () -> open && unloggedSteps < MAX_UNLOGGED_STEPS);
+    }
+
+    StreamLeader stream() {
+        return stream;
+    }
+
+    AccountContext account() {
+        return stream.account();
+    }
+
+    MqttSessionTable table() {
+        return stream.machine().mqtt();
+    }
+
+    StreamStore store() {
+        return stream.machine().store();
+    }
+
+    /** Tells this queue from those of other accounts and domains. A move keeps it. */
+    long id() {
+        return stream.machine().created() * 31 + account().name().hashCode();
+    }
+
+    WaitList logRoom() {
+        return logRoom;
+    }
+
+    boolean isOpen() {
+        return open;
+    }
+
+    /** Logs a record that stores no message, so no limit applies. */
+    void propose(MqttRecord record, Consumer<MqttOutcome> done) {
+        if (!open) {
+            return;
+        }
+        int steps = record instanceof MqttRecord.Progress progress
+                ? progress.steps().size()
+                : 0;
+        unloggedSteps += steps;
+        Consumer<MqttOutcome> applied = outcome -> {
+            unloggedSteps -= steps;
+            logRoom.wake();
+            done.accept(outcome);
+        };
+        stream.group()
+                .propose(
+                        account().name(),
+                        RecordApplier.encode(stream.id(), record),
+                        new Pending(false, steps, applied));
+    }
+
+    /** Logs a record with a message, under the limits of a publish. A refusal may come before this returns. */
+    void write(MqttRecord record, Consumer<MqttOutcome> done) {
+        write(RecordApplier.encode(stream.id(), record), done);
+    }
+
+    /** Queues a message that comes from no session. */
+    void write(MqttMessage message, Consumer<MqttOutcome> done) {
+        ByteWriter out = new ByteWriter(message.size() + 24)
+                .u8(RecordType.PUBLISH_V2.code())
+                .varint(stream.id());
+        out.latin(message.subject()).block(message.headers()).raw(message.payload(), 0, message.payload().length);
+        write(out.toBytes(), done);
+    }
+
+    private void write(byte[] record, Consumer<MqttOutcome> done) {
+        if (open) {
+            stream.write(record, record.length + StreamWriter.STORING_OVERHEAD, new Pending(true, 0, done));
+        }
+    }
+
+    void countDropped(MqttDrop reason, long messages) {
+        propose(new MqttRecord.Dropped(reason, messages), _ -> {});
+    }
+
+    /** Routes a message to live subscribers and the tenant's streams. Sessions skip it if it was queued for them. */
+    void route(MqttMessage message, boolean queued) {
+        byte[] headers = queued
+                ? HeaderEdits.set(
+                        message.headers(), MqttHeaders.QUEUED, MqttHeaders.queuedMark(id(), message.subject()))
+                : message.headers();
+        account().send(message.subject(), null, headers, message.payload());
+    }
+
+    /** Runs an action after a delay, and returns what cancels it. */
+    Runnable later(long nanos, Runnable action) {
+        if (!open) {
+            return () -> {};
+        }
+        GroupLoop.Timer[] timer = {null};
+        timer[0] = stream.group().loop().schedule(Math.max(0, nanos), () -> {
+            if (timers.remove(timer[0])) {
+                action.run();
+            }
+        });
+        timers.add(timer[0]);
+        return () -> {
+            timers.remove(timer[0]);
+            timer[0].cancel();
+        };
+    }
+
+    /** Charges the account's memory; a negative amount gives some back. */
+    void charge(long bytes) {
+        if (open) {
+            chargedBytes += bytes;
+            account().shared().memory().charge(bytes);
+        }
+    }
+
+    void close() {
+        charge(-chargedBytes);
+        open = false;
+        timers.forEach(GroupLoop.Timer::cancel);
+        timers.clear();
+    }
+
+    private void fail() {
+        if (open) {
+            close();
+            failed.run();
+        }
+    }
+
+    private final class Pending implements Waiter {
+        private final boolean refusable;
+        private final int steps;
+        private final Consumer<MqttOutcome> done;
+
+        Pending(boolean refusable, int steps, Consumer<MqttOutcome> done) {
+            this.refusable = refusable;
+            this.steps = steps;
+            this.done = done;
+        }
+
+        @Override
+        public void applied(ApplyResult result) {
+            if (!open) {
+                return;
+            }
+            switch (result) {
+                case ApplyResult.Mqtt(MqttOutcome outcome) -> done.accept(outcome);
+                case PublishResult stored ->
+                    done.accept(
+                            stored.error == null
+                                    ? new MqttOutcome.Published(stored.sequence, stored.duplicate)
+                                    : new MqttOutcome.Refused(stored.error));
+                case ApplyResult.Refused(ApiError error)
+                when refusable && result != ApplyResult.GONE -> done.accept(new MqttOutcome.Refused(error));
+                default -> fail();
+            }
+        }
+
+        @Override
+        public long storedBytes() {
+            return (long) steps * STEP_WEIGHT_BYTES;
+        }
+
+        @Override
+        public void unknown(Throwable cause) {
+            fail();
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Serves an account's MQTT sessions on the leader of its queue. The stream's loop owns every class here. */
+package io.penstock.jetstream.mqtt.leader;
