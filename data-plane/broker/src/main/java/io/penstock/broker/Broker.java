@@ -2,6 +2,7 @@ package io.penstock.broker;
 
 import io.penstock.broker.internal.ClusterTraffic;
 import io.penstock.broker.memory.MemoryStats;
+import io.penstock.broker.mqtt.port.MqttSessions;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.region.RegionView;
 import io.penstock.broker.route.ClusterView;
@@ -22,6 +23,9 @@ public interface Broker extends AutoCloseable {
 
     /** Sets who decides on connections; before {@link #start}. Without one every client is bound to {@code $G}. */
     void setAuthenticator(Authenticator authenticator);
+
+    /** Sets where MQTT sessions are stored; required before {@link #start} if {@link BrokerOptions#mqtt()} is set. */
+    void setMqttSessions(MqttSessions sessions);
 
     void addEvents(BrokerEvents events);
 
@@ -45,6 +49,8 @@ public interface Broker extends AutoCloseable {
     InetSocketAddress clientAddress();
 
     InetSocketAddress webSocketAddress();
+
+    InetSocketAddress mqttAddress();
 
     /** Where other nodes connect, or null without a cluster. */
     InetSocketAddress clusterAddress();
@@ -71,6 +77,9 @@ public interface Broker extends AutoCloseable {
     CompletionStage<Void> lameDuck();
 
     boolean isLameDuck();
+
+    /** Closes the MQTT port and all MQTT connections, so that their sessions can detach before JetStream stops. */
+    CompletionStage<Void> stopMqtt();
 
     /** Closes everything with {@link ClosedReason#SERVER_SHUTDOWN} after sending what waits, for at most 2 s. */
     CompletionStage<Void> stop();

@@ -34,10 +34,17 @@ public record ConnectRequest(
             true, true, true, true, false, null, null, null, null, null, null, null, null, null, 0, false, false, false,
             null);
 
-    /** The login of an MQTT client, whose client id serves as the connection's name. User and password may be null. */
+    /**
+     * The login of an MQTT client. The client id serves as the connection's name, and the password also as token or JWT.
+     * User and password may be null.
+     */
     public static ConnectRequest mqtt(String clientId, String version, String user, String password) {
+        String secret = password == null || password.isEmpty() ? null : password;
+        // Every JWT begins with the base64 of a JSON object. One read from a file often ends in a line break.
+        String jwt = secret != null && secret.strip().startsWith("eyJ") ? secret.strip() : null;
+        String name = user == null || user.isEmpty() ? null : user;
         return new ConnectRequest(
-                false, false, false, true, false, null, null, null, null, user, password, clientId, "mqtt", version, 0,
+                false, false, false, true, false, null, jwt, null, secret, name, secret, clientId, "mqtt", version, 0,
                 false, true, false, null);
     }
 

@@ -13,7 +13,7 @@ import java.util.List;
  * @param tlsVersion such as {@code 1.3}, null without TLS
  * @param tlsCipher null without TLS
  * @param peerCertificates chain the peer showed, its own first; empty when it showed none
- * @param listenerNoAuthUser user of connections without credentials on this listener (WebSocket), or null
+ * @param listenerNoAuthUser user of connections without credentials on this listener (WebSocket, MQTT), or null
  */
 public record ConnectionInfo(
         long id,

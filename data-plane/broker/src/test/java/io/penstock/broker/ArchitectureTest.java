@@ -22,7 +22,7 @@ class ArchitectureTest {
             List.of("node"),
             List.of("websocket", "cluster", "gateway"),
             List.of("remote"),
-            List.of("leafnode"),
+            List.of("leafnode", "mqtt"),
             List.of("client"),
             List.of("account"),
             List.of("trace"),

@@ -33,6 +33,7 @@ final class CertificateFiles {
                 options.leaves().listener() == null
                         ? null
                         : options.leaves().listener().tls());
+        add("mqtt", options.mqtt() == null ? null : options.mqtt().tls());
         add("cluster", options.cluster() == null ? null : options.cluster().tls());
         if (options.gateway() != null) {
             add("gateway", options.gateway().tls());

@@ -108,6 +108,9 @@ final class JetStreamPart {
             } else {
                 started.serveSystem(system);
             }
+            if (options.broker().mqtt() != null) {
+                broker.setMqttSessions(started.mqtt(broker));
+            }
             log.info("Took " + Duration.between(begun, Instant.now()).toMillis() + "ms to start JetStream");
             long stored = started.sums().storage();
             if (own.maxStorage() >= 0 && stored > own.maxStorage()) {

@@ -1,6 +1,7 @@
 package io.penstock.server;
 
 import io.penstock.broker.Broker;
+import io.penstock.broker.options.MqttOptions;
 import io.penstock.broker.options.ProxyProtocol;
 import io.penstock.server.config.ServerOptions;
 import io.penstock.server.log.ServerLog;
@@ -41,6 +42,11 @@ final class ListenerLog {
         if (leaves != null) {
             log.info("Listening for leafnode connections on "
                     + hostPort(options.broker().leaves().listener().host(), leaves));
+        }
+        MqttOptions mqtt = options.broker().mqtt();
+        if (mqtt != null) {
+            log.info("Listening for MQTT clients on " + (mqtt.tls() == null ? "mqtt://" : "tls://")
+                    + hostPort(mqtt.host(), broker.mqttAddress()));
         }
         InetSocketAddress webSocket = broker.webSocketAddress();
         if (webSocket != null) {

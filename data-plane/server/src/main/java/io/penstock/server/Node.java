@@ -415,6 +415,7 @@ final class Node implements Source {
     private void close() {
         state = State.STOPPING;
         log.info("Initiating Shutdown...");
+        quietly("closing MQTT connections", broker.stopMqtt());
         if (metering != null) {
             metering.finish(LAST_REPORT);
         }
@@ -494,6 +495,8 @@ final class Node implements Source {
                 monitoring == null ? null : monitoring.secureAddress(),
                 broker.webSocketAddress(),
                 webSocketTls,
+                broker.mqttAddress(),
+                options.broker().mqtt() != null && options.broker().mqtt().tls() != null,
                 broker.clusterAddress(),
                 broker.regions().address());
         try {

@@ -55,6 +55,8 @@ final class PortsFile {
             InetSocketAddress secureMonitoring,
             InetSocketAddress webSocket,
             boolean webSocketTls,
+            InetSocketAddress mqtt,
+            boolean mqttTls,
             InetSocketAddress cluster,
             InetSocketAddress gateway) {
         private ObjectNode toJson() {
@@ -64,6 +66,7 @@ final class PortsFile {
             http.addAll(urls("https", secureMonitoring));
             Nodes.textsIfAny(ports, "monitoring", http);
             Nodes.textsIfAny(ports, "websocket", urls(webSocketTls ? "wss" : "ws", webSocket));
+            Nodes.textsIfAny(ports, "mqtt", urls(mqttTls ? "tls" : "mqtt", mqtt));
             Nodes.textsIfAny(ports, "cluster", urls("nats", cluster));
             Nodes.textsIfAny(ports, "gateway", urls("nats", gateway));
             return ports;

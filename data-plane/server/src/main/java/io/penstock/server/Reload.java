@@ -4,6 +4,7 @@ import io.penstock.broker.auth.AuthConfig;
 import io.penstock.broker.auth.OperatorConfig;
 import io.penstock.broker.leaf.LeafListener;
 import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.options.MqttOptions;
 import io.penstock.broker.options.WebSocketOptions;
 import io.penstock.broker.region.GatewayOptions;
 import io.penstock.broker.resolver.TrustChain;
@@ -64,11 +65,20 @@ record Reload(List<String> changes, boolean auth) {
                     "LeafNode.Listen",
                     options -> leafAddress(options.broker().leaves().listener())),
             new Fixed("JsAccDefaultDomain", options -> options.broker().leaves().defaultDomains()),
+            new Fixed("MQTT", options -> mqttListener(options.broker().mqtt())),
             new Fixed("FeatureFlags", ServerOptions::featureFlags),
             new Fixed("NoSystemAccount", options -> options.auth().systemAccountDisabled()));
 
     private static String gatewayAddress(GatewayOptions gateway) {
         return gateway == null ? "none" : gateway.name() + " at " + gateway.host() + ":" + gateway.port();
+    }
+
+    private static String mqttListener(MqttOptions mqtt) {
+        if (mqtt == null) {
+            return "none";
+        }
+        return (mqtt.tls() == null ? "mqtt://" : "tls://") + mqtt.host() + ":" + mqtt.port()
+                + (mqtt.noAuthUser() == null ? "" : " with no_auth_user " + mqtt.noAuthUser());
     }
 
     private static String leafAddress(LeafListener listener) {
@@ -117,6 +127,10 @@ record Reload(List<String> changes, boolean auth) {
         if (gateway != null
                 && (gateway.tls() != null || !gateway.equals(old.broker().gateway()))) {
             changes.add("gateway");
+        }
+        MqttOptions mqtt = next.broker().mqtt();
+        if (mqtt != null && (mqtt.tls() != null || !mqtt.equals(old.broker().mqtt()))) {
+            changes.add("mqtt");
         }
         files(old, next, changes);
         jetStream(old.jetStream(), next.jetStream(), changes);

@@ -54,6 +54,18 @@ class ReloadTest {
     }
 
     @Test
+    void changesMqttLimitsAndCredentialsButNotItsListener() throws Exception {
+        String old = "jetstream {}, mqtt { port: 1883, max_ack_pending: 5, authorization { token: one } }";
+
+        assertThat(between(old, old).changes()).isEmpty();
+        assertThat(between(old, old.replace("5", "6")).changes()).containsExactly("mqtt");
+        assertThat(between(old, old.replace("one", "two")).auth()).isTrue();
+        for (String next : List.of(old.replace("1883", "1884"), "jetstream {}")) {
+            assertThatThrownBy(() -> between(old, next)).hasMessageContaining("not supported for MQTT");
+        }
+    }
+
+    @Test
     void namesWhatChanged() throws Exception {
         Reload reload = between(
                 "port: 1\nmax_payload: 1MB",

@@ -30,7 +30,18 @@ public record AuthorizationConfig(
         Duration timeout,
         boolean mapTlsCertificates,
         boolean mapWebSocketCertificates,
-        CalloutConfig callout) {
+        CalloutConfig callout,
+        Mqtt mqtt) {
+
+    /** What the {@code mqtt} block says about logins. Its user or token, if any, replaces the server's for MQTT clients. */
+    public record Mqtt(String user, String password, String token, boolean mapsCertificates) {
+        public static final Mqtt NONE = new Mqtt(null, null, null, false);
+
+        public boolean hasCredentials() {
+            return user != null || token != null;
+        }
+    }
+
     /** No {@code authorization} block. */
     public static final AuthorizationConfig NONE =
             new AuthorizationConfig(null, null, null, List.of(), null, null, null, false);
@@ -60,7 +71,8 @@ public record AuthorizationConfig(
                 timeout,
                 mapTlsCertificates,
                 mapWebSocketCertificates,
-                null);
+                null,
+                Mqtt.NONE);
     }
 
     /** Without users named by the certificates of WebSocket clients. */
@@ -81,6 +93,8 @@ public record AuthorizationConfig(
         return switch (type) {
             case STANDARD, LEAFNODE -> mapTlsCertificates;
             case WEBSOCKET -> mapWebSocketCertificates;
+            case MQTT -> mqtt.mapsCertificates();
+            case MQTT_WS -> mqtt.mapsCertificates() || mapWebSocketCertificates;
             default -> false;
         };
     }

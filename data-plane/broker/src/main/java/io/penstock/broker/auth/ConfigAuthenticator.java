@@ -32,6 +32,9 @@ final class ConfigAuthenticator implements Authenticator {
     private final boolean openGlobalAccount;
     private final Permissions singlePermissions;
 
+    /** Null unless MQTT clients have credentials of their own. */
+    private final ConfigAuthenticator forMqtt;
+
     /** @param executor takes the work that would hold up an event loop: bcrypt and signatures */
     ConfigAuthenticator(AuthConfig config, AccountRegistry accounts, Executor executor) throws AuthConfigException {
         this.authorization = config.authorization();
@@ -51,6 +54,23 @@ final class ConfigAuthenticator implements Authenticator {
         PermissionRules.validate(authorization.permissions(), "the authorization block");
         this.singlePermissions =
                 PermissionRules.compile(authorization.permissions(), authorization.defaultPermissions());
+        this.forMqtt = authorization.mqtt().hasCredentials()
+                ? new ConfigAuthenticator(mqttOnly(authorization), accounts, executor)
+                : null;
+    }
+
+    private static AuthConfig mqttOnly(AuthorizationConfig all) {
+        AuthorizationConfig.Mqtt mqtt = all.mqtt();
+        AuthorizationConfig own = new AuthorizationConfig(
+                mqtt.user(),
+                mqtt.password(),
+                mqtt.token(),
+                List.of(),
+                all.permissions(),
+                all.defaultPermissions(),
+                null,
+                false);
+        return new AuthConfig(own, List.of(), List.of(), null, null, false, null);
     }
 
     private void validate() throws AuthConfigException {
@@ -86,6 +106,8 @@ final class ConfigAuthenticator implements Authenticator {
     public void authenticate(ConnectRequest request, ConnectionInfo connection, Consumer<AuthResult> answer) {
         if (request.hasAccount()) {
             answer.accept(AuthResult.violation("CONNECT names an account, which is obsolete"));
+        } else if (forMqtt != null && connection.type().isMqtt()) {
+            forMqtt.authenticate(request, connection, answer);
         } else if (!required()) {
             answer.accept(accept(AuthConfig.GLOBAL_ACCOUNT, Identity.ANONYMOUS, Permissions.ALL));
         } else if (isSlow(request)) {
@@ -208,6 +230,7 @@ final class ConfigAuthenticator implements Authenticator {
                 ? isAbsent(request.password())
                         && !authorization.mapTlsCertificates()
                         && !authorization.mapWebSocketCertificates()
+                        && !authorization.mqtt().mapsCertificates()
                 : Secrets.matches(configured, request.password());
     }
 

@@ -73,6 +73,9 @@ final class UserVerifier {
         }
         requireType(claims, limits, connection);
         if (request != null && !limits.bearerToken()) {
+            if (connection.type().isMqtt()) {
+                throw new RefusedException("user " + claims.subject() + " is not a bearer token, which MQTT needs");
+            }
             NonceSignature.require(claims.subject(), connection.nonce(), request.signature());
         }
         if (issuer.isRevoked(claims.subject(), claims.registered().issuedAt())) {

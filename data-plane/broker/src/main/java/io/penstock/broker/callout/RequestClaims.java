@@ -64,6 +64,9 @@ final class RequestClaims {
         if (connection.kind() == ConnectionKind.CLIENT) {
             put(client, "type", connection.type().clientType());
         }
+        if (connection.type().isMqtt()) {
+            put(client, "mqtt_id", login.request().name());
+        }
         if (login.request().signature() != null) {
             put(client, "nonce", connection.nonce());
         }

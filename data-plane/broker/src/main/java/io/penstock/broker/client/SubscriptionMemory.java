@@ -36,7 +36,10 @@ public final class SubscriptionMemory implements MemoryHolder {
         if (!exempt) {
             share.add(this);
         }
+        // No control line limits these in MQTT.
+        long credentials = connection.type().isMqtt() ? 2L * length(request.user()) + length(request.password()) : 0;
         return tryCharge(CONNECTION_BYTES
+                + credentials
                 + 2L
                         * (length(request.jwt())
                                 + length(request.name())

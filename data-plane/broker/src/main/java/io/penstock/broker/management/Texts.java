@@ -43,6 +43,7 @@ final class Texts {
         return switch (type) {
             case LEAFNODE, LEAFNODE_WS -> "leaf";
             case WEBSOCKET -> "websocket";
+            case MQTT, MQTT_WS -> "mqtt";
             default -> "client";
         };
     }

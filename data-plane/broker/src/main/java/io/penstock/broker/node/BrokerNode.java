@@ -34,7 +34,10 @@ import io.penstock.broker.leafnode.Leaves;
 import io.penstock.broker.leafnode.OpenLinks;
 import io.penstock.broker.memory.MemoryStats;
 import io.penstock.broker.metering.TrafficStats;
+import io.penstock.broker.mqtt.MqttListener;
+import io.penstock.broker.mqtt.port.MqttSessions;
 import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.options.MqttOptions;
 import io.penstock.broker.options.WebSocketOptions;
 import io.penstock.broker.region.RegionView;
 import io.penstock.broker.route.ClusterView;
@@ -87,6 +90,7 @@ final class BrokerNode implements Broker {
     private final ClientContext clientContext;
     private final Acceptor clientAcceptor;
     private final Acceptor webSocketAcceptor;
+    private final Acceptor mqttAcceptor;
     private final LameDuck lameDuck;
     private final Leaves leaves;
 
@@ -95,6 +99,11 @@ final class BrokerNode implements Broker {
 
     /** Null without a gateway block. */
     private final Gateways gateways;
+
+    /** Null on a node that takes no MQTT connections. */
+    private volatile MqttListener mqtt;
+
+    private volatile InetSocketAddress mqttAddress;
 
     BrokerNode(BrokerOptions options, ServerIdentity identity) {
         node = new NodeState(options, identity);
@@ -116,6 +125,7 @@ final class BrokerNode implements Broker {
         clientContext = new ClientContext(node, routers, clients, access, serverInfo, jetStream);
         clientAcceptor = new Acceptor(vertx, lanes.loops());
         webSocketAcceptor = new Acceptor(vertx, lanes.loops());
+        mqttAcceptor = new Acceptor(vertx, lanes.loops());
         lameDuck = new LameDuck(node, clients, timer);
         LeafContext leafContext = new LeafContext(
                 clientContext, (VertxInternal) vertx, registry, events, new OpenLinks(), this::leafUrls);
@@ -163,6 +173,13 @@ final class BrokerNode implements Broker {
     }
 
     @Override
+    public void setMqttSessions(MqttSessions sessions) {
+        if (options().mqtt() != null) {
+            mqtt = new MqttListener(clientContext, sessions);
+        }
+    }
+
+    @Override
     public void addEvents(BrokerEvents listener) {
         events.add(listener);
     }
@@ -191,6 +208,7 @@ final class BrokerNode implements Broker {
         }
         EventLoops.watchDeadlines(lanes, options());
         return openClients()
+                .compose(ignored -> openMqtt())
                 .compose(ignored -> openWebSockets())
                 .compose(ignored -> leaves.listen())
                 .compose(ignored -> mesh == null ? Future.succeededFuture() : mesh.start())
@@ -218,12 +236,26 @@ final class BrokerNode implements Broker {
                 .mapEmpty();
     }
 
+    private Future<Void> openMqtt() {
+        MqttOptions options = options().mqtt();
+        if (options == null) {
+            return Future.succeededFuture();
+        }
+        if (mqtt == null) {
+            return Future.failedFuture(new IllegalStateException("mqtt requires JetStream, which stores its sessions"));
+        }
+        return mqttAcceptor
+                .open("MQTT clients", options.host(), options.port(), mqtt::accept)
+                .onSuccess(bound -> mqttAddress = bound)
+                .mapEmpty();
+    }
+
     private Future<Void> openWebSockets() {
         WebSocketOptions webSocket = options().webSocket();
         if (webSocket == null) {
             return Future.succeededFuture();
         }
-        WebSocketListener listener = new WebSocketListener(clientContext, leaves);
+        WebSocketListener listener = new WebSocketListener(clientContext, leaves, mqtt);
         return webSocketAcceptor
                 .open("WebSocket clients", webSocket.host(), webSocket.port(), listener::accept)
                 .onSuccess(node::setWebSocketAddress)
@@ -238,6 +270,11 @@ final class BrokerNode implements Broker {
     @Override
     public InetSocketAddress webSocketAddress() {
         return node.webSocketAddress();
+    }
+
+    @Override
+    public InetSocketAddress mqttAddress() {
+        return mqttAddress;
     }
 
     @Override
@@ -297,8 +334,22 @@ final class BrokerNode implements Broker {
     }
 
     private Future<Void> unbind() {
-        return Future.join(clientAcceptor.unbind(), webSocketAcceptor.unbind(), leaves.unbind())
+        return Future.join(clientAcceptor.unbind(), webSocketAcceptor.unbind(), mqttAcceptor.unbind(), leaves.unbind())
                 .mapEmpty();
+    }
+
+    @Override
+    public CompletionStage<Void> stopMqtt() {
+        return mqttAcceptor
+                .unbind()
+                .compose(ignored -> {
+                    List<Connection> open = clients.all().stream()
+                            .filter(connection -> connection.type().isMqtt())
+                            .toList();
+                    open.forEach(connection -> connection.close(ClosedReason.SERVER_SHUTDOWN));
+                    return awaitClosed(() -> !open.stream().allMatch(Connection::isClosed), System.nanoTime());
+                })
+                .toCompletionStage();
     }
 
     @Override

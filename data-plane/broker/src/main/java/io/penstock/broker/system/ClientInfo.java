@@ -35,6 +35,9 @@ final class ClientInfo {
         }
         client.put("kind", connection.kind().text());
         client.put("client_type", connection.type().clientType());
+        if (connection.type().isMqtt()) {
+            Json.putPresent(client, "client_id", request.name());
+        }
         return client;
     }
 

@@ -30,7 +30,9 @@ import io.penstock.broker.client.ClientInput;
 import io.penstock.broker.client.CookieCredentials;
 import io.penstock.broker.client.ProxyStart;
 import io.penstock.broker.client.TlsStart;
+import io.penstock.broker.client.UserConnection;
 import io.penstock.broker.leafnode.Leaves;
+import io.penstock.broker.mqtt.MqttListener;
 import io.penstock.broker.options.ProxyProtocol;
 import io.penstock.broker.options.WebSocketOptions;
 import io.penstock.broker.transport.ChannelSettings;
@@ -51,8 +53,11 @@ public final class WebSocketListener {
     private static final Logger LOG = LoggerFactory.getLogger(WebSocketListener.class);
     private final ClientContext shared;
     private final Leaves leaves;
+    private final MqttListener mqtt;
 
-    public WebSocketListener(ClientContext shared, Leaves leaves) {
+    /** @param mqtt null on a node that takes no MQTT connections */
+    public WebSocketListener(ClientContext shared, Leaves leaves, MqttListener mqtt) {
+        this.mqtt = mqtt;
         this.leaves = leaves;
         this.shared = shared;
     }
@@ -125,6 +130,9 @@ public final class WebSocketListener {
                 return new WebSocketUpgrade.Refusal(
                         HttpResponseStatus.NOT_FOUND, "leaf node connections need a leafnodes port");
             }
+            if (mqtt == null && WebSocketUpgrade.isForMqtt(request)) {
+                return new WebSocketUpgrade.Refusal(HttpResponseStatus.NOT_FOUND, "MQTT connections need an mqtt port");
+            }
             client = options.trustedProxies()
                     .client(peer.getAddress(), request.headers().getAll(WebSocketUpgrade.FORWARDED_FOR));
             return client != null
@@ -163,6 +171,9 @@ public final class WebSocketListener {
             if (compressed) {
                 response.headers().set("Sec-WebSocket-Extensions", WebSocketPipeline.DEFLATE_TERMS);
             }
+            if (WebSocketUpgrade.offersMqtt(headers)) {
+                response.headers().set("Sec-WebSocket-Protocol", WebSocketUpgrade.MQTT_PROTOCOL);
+            }
             if (!masked) {
                 response.headers().set(WebSocketPipeline.NO_MASKING, "true");
             }
@@ -174,6 +185,7 @@ public final class WebSocketListener {
         private void begin(Channel channel, HttpHeaders headers, boolean masked, boolean compressed) {
             ChannelPipeline pipeline = channel.pipeline();
             boolean leaf = WebSocketUpgrade.isForLeaf(request);
+            boolean forMqtt = WebSocketUpgrade.isForMqtt(request);
             // The scheduled time-out keeps this handler, and with it the request, for a while.
             request = null;
             pipeline.remove(this);
@@ -195,15 +207,29 @@ public final class WebSocketListener {
             if (leaf) {
                 leaves.acceptWebSocket(channel, lane, new InetSocketAddress(client, peer.getPort()), framing);
             } else {
-                beginClient(channel, headers, framing);
+                beginClient(forMqtt ? openMqtt(channel) : openNats(channel), headers, framing);
             }
             // Last: what the codec has read beyond the request goes to the handlers that stand behind it now.
             pipeline.remove(http);
         }
 
-        private void beginClient(Channel channel, HttpHeaders headers, Consumer<AccountConnection> framing) {
-            ChannelPipeline pipeline = channel.pipeline();
-            ClientConnection connection = new ClientConnection(shared, lane, channel, describe(pipeline));
+        private UserConnection openNats(Channel channel) {
+            ConnectionInfo info = describe(
+                    channel.pipeline(),
+                    ConnectionType.WEBSOCKET,
+                    shared.access().newNonce(),
+                    options.noAuthUser());
+            ClientConnection connection = new ClientConnection(shared, lane, channel, info);
+            channel.pipeline().addLast("client", new ClientInput(connection));
+            return connection;
+        }
+
+        private UserConnection openMqtt(Channel channel) {
+            String noAuthUser = shared.options().mqtt().noAuthUser();
+            return mqtt.open(channel, lane, describe(channel.pipeline(), ConnectionType.MQTT_WS, null, noAuthUser));
+        }
+
+        private void beginClient(UserConnection connection, HttpHeaders headers, Consumer<AccountConnection> framing) {
             if (client.equals(peer.getAddress())) {
                 connection.setForwardedFor(WebSocketUpgrade.claimedAddress(headers));
             }
@@ -213,26 +239,26 @@ public final class WebSocketListener {
                     cookie(cookies, options.userCookie()),
                     cookie(cookies, options.passCookie()),
                     cookie(cookies, options.tokenCookie())));
-            pipeline.addLast("client", new ClientInput(connection));
             framing.accept(connection);
             if (!connection.isClosed() && shared.clients().admit(connection)) {
-                connection.session.start();
+                connection.start();
             }
         }
 
-        private ConnectionInfo describe(ChannelPipeline pipeline) {
+        private ConnectionInfo describe(
+                ChannelPipeline pipeline, ConnectionType type, String nonce, String noAuthUser) {
             ConnectionInfo info = new ConnectionInfo(
                     shared.node().nextId(),
                     ConnectionKind.CLIENT,
-                    ConnectionType.WEBSOCKET,
+                    type,
                     client.getHostAddress(),
                     peer.getPort(),
-                    shared.access().newNonce(),
+                    nonce,
                     false,
                     null,
                     null,
                     List.of(),
-                    options.noAuthUser());
+                    noAuthUser);
             return tls == null
                     ? info
                     : TlsStart.encrypted(

@@ -21,6 +21,7 @@ import java.util.Map;
 /** The rules of a WebSocket upgrade request. Pure. */
 final class WebSocketUpgrade {
     static final String LEAF_PATH = "/leafnode";
+    static final String MQTT_PROTOCOL = "mqtt";
     static final String FORWARDED_FOR = "X-Forwarded-For";
 
     /** Bytes of the request line and all headers together. */
@@ -45,9 +46,6 @@ final class WebSocketUpgrade {
             return TOO_LARGE;
         }
         HttpHeaders headers = request.headers();
-        if (path(request).endsWith("/mqtt")) {
-            return new Refusal(HttpResponseStatus.NOT_FOUND, "MQTT connections are not available");
-        }
         if (!request.method().equals(HttpMethod.GET)) {
             return new Refusal(HttpResponseStatus.METHOD_NOT_ALLOWED, "request method must be GET");
         }
@@ -73,6 +71,15 @@ final class WebSocketUpgrade {
 
     static boolean isForLeaf(HttpRequest request) {
         return path(request).endsWith(LEAF_PATH);
+    }
+
+    /** Some MQTT libraries ask for {@code /} by default, so the subprotocol counts as well as the path. */
+    static boolean isForMqtt(HttpRequest request) {
+        return path(request).endsWith("/mqtt") || (offersMqtt(request.headers()) && !isForLeaf(request));
+    }
+
+    static boolean offersMqtt(HttpHeaders headers) {
+        return contains(headers.getAll(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL), MQTT_PROTOCOL);
     }
 
     private static String path(HttpRequest request) {

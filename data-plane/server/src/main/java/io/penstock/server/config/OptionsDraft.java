@@ -38,6 +38,9 @@ final class OptionsDraft {
     /** Null without a gateway block. */
     GatewayReader gateway;
 
+    /** Null without an MQTT port. */
+    MqttReader mqtt;
+
     String host;
     int port;
     String clientAdvertise;
@@ -168,6 +171,7 @@ final class OptionsDraft {
                 .allowNonTls(allowNonTls)
                 .proxyProtocol(proxyProtocol)
                 .webSocket(webSocket)
+                .mqtt(mqtt == null ? null : mqtt.build())
                 .jetStream(jetStream)
                 .cluster(cluster.build(
                         listenHost, orDefault(pingInterval, Duration.ofMinutes(2)), orDefault(pingMax, 2)))
@@ -209,9 +213,15 @@ final class OptionsDraft {
                 authTimeout,
                 mapTlsCertificates,
                 mapWebSocketCertificates,
-                callout);
+                callout,
+                mqtt == null ? AuthorizationConfig.Mqtt.NONE : mqtt.authorization());
         return new AuthConfig(
                 authorization, accounts, mappings, noAuthUser, systemAccount, noSystemAccount, operator());
+    }
+
+    boolean hasUsers() {
+        return users != null
+                || accounts.stream().anyMatch(account -> !account.users().isEmpty());
     }
 
     boolean hasOperator() {

@@ -77,6 +77,7 @@ final class OptionsReader extends BlockReader {
             case "leaf", "leafnodes" -> LeafReader.read(key, value, options.leaves, problems);
             case "default_js_domain" -> LeafReader.readDefaultDomains(key, value, options.leaves);
             case "websocket", "ws" -> WebSocketReader.read(value, options, problems);
+            case "mqtt" -> options.mqtt = MqttReader.read(value, problems);
             case "http" -> {
                 Values.HostPort listen = Values.listen(value);
                 options.httpHost = listen.host();

@@ -29,6 +29,10 @@ final class OptionsValidator {
         if (options.gateway != null) {
             options.gateway.check(options);
         }
+        if (options.mqtt != null) {
+            options.mqtt.check(options);
+            validator.check("mqtt no_auth_user", options.mqtt.build().noAuthUser());
+        }
         validator.monitoring();
         MeteringReader.check(options, problems);
         LeafValidator.check(options, problems);
@@ -115,10 +119,7 @@ final class OptionsValidator {
         if (name == null || name.isEmpty()) {
             return;
         }
-        boolean anyUsers = options.users != null
-                || options.accounts.stream()
-                        .anyMatch(account -> !account.users().isEmpty());
-        if (!anyUsers) {
+        if (!options.hasUsers()) {
             problems.error(key + ": \"" + name + "\" present, but users/nkeys are not defined");
         } else if (!hasUser(name)) {
             problems.error(key + ": \"" + name

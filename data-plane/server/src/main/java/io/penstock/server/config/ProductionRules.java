@@ -33,7 +33,8 @@ final class ProductionRules {
         GATEWAY,
         MONITORING,
         REMOTES,
-        RESOLVER
+        RESOLVER,
+        MQTT
     }
 
     private final Set<Hop> exempt;
@@ -76,6 +77,9 @@ final class ProductionRules {
                         broker.webSocket().host());
             }
             proxies("websocket.trusted_proxies", broker.webSocket().trustedProxies());
+        }
+        if (broker.mqtt() != null && broker.mqtt().tls() == null) {
+            plaintext(Hop.MQTT, "mqtt has no tls block", broker.mqtt().host());
         }
         if (options.monitoring().port() != 0) {
             plaintext(
@@ -163,6 +167,8 @@ final class ProductionRules {
         }
         secret("authorization.password", block.password());
         secret("authorization.token", block.token());
+        secret("mqtt.authorization.password", block.mqtt().password());
+        secret("mqtt.authorization.token", block.mqtt().token());
         users.forEach(user -> secret("the password of user \"" + user.user() + "\"", user.password()));
     }
 

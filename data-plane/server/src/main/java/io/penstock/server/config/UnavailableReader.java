@@ -21,11 +21,6 @@ final class UnavailableReader {
 
     boolean key(String key, ConfigValue value) throws ConfigException {
         switch (key) {
-            case "mqtt" -> {
-                if (!Values.block(key, value).entries().isEmpty()) {
-                    problems.unavailable(key, value, "MQTT connections are");
-                }
-            }
             case "ocsp" -> {
                 if (!(value instanceof ConfigValue.Flag flag) || flag.value()) {
                     problems.unavailable(key, value, "OCSP stapling is");

@@ -71,14 +71,19 @@ final class Connz implements Page {
     }
 
     /** Which connections are asked for. */
-    private record Filter(long cid, String user, String account, String subject) {
+    private record Filter(long cid, String user, String account, String subject, String mqttClient) {
         static Filter of(Query query) throws PageException {
             String account = query.text("acc", "acc");
             String subject = Subjects.fromUtf8(query.text("filter_subject", "filter_subject"));
             if (!subject.isEmpty() && account.isEmpty()) {
                 throw new PageException(400, "filter by subject only valid with account filtering");
             }
-            return new Filter(query.whole("cid", "cid", 0), query.text("user", "user"), account, subject);
+            return new Filter(
+                    query.whole("cid", "cid", 0),
+                    query.text("user", "user"),
+                    account,
+                    subject,
+                    query.text("mqtt_client", "mqtt_client"));
         }
 
         boolean namesUser() {
@@ -89,6 +94,7 @@ final class Connz implements Page {
             return (cid == 0 || connection.id() == cid)
                     && (user.isEmpty() || user.equals(connection.identity().user()))
                     && (account.isEmpty() || account.equals(connection.account()))
+                    && (mqttClient.isEmpty() || mqttClient.equals(clientId(connection)))
                     && (subject.isEmpty() || connection.subscriptions().stream().anyMatch(this::matches));
         }
 
@@ -135,7 +141,12 @@ final class Connz implements Page {
         if (auth) {
             claims(entry, connection);
         }
+        Nodes.textIfAny(entry, "mqtt_client", clientId(connection));
         return entry;
+    }
+
+    private static String clientId(ConnectionSnapshot connection) {
+        return connection.type().isMqtt() ? connection.request().name() : null;
     }
 
     private static void tls(ObjectNode entry, ConnectionInfo info, boolean auth) {

@@ -95,6 +95,10 @@ final class Metrics {
                 "Whether clients are being let go.",
                 source.broker().isLameDuck() ? 1 : 0);
         gauge("penstock_connections", "Open client connections.", stats.connections());
+        long mqtt = source.broker().connections().stream()
+                .filter(connection -> connection.type().isMqtt())
+                .count();
+        gauge("penstock_mqtt_connections", "Open client connections that use MQTT.", mqtt);
         counter("penstock_connections_accepted", "Client connections since the start.", stats.totalConnections());
         gauge("penstock_subscriptions", "Subscriptions, those of the server itself too.", stats.subscriptions());
         counter("penstock_received_messages", "Messages that clients published.", traffic.inMessages());

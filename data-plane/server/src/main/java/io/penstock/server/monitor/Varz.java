@@ -7,6 +7,7 @@ import io.penstock.broker.auth.AuthConfig;
 import io.penstock.broker.auth.AuthorizationConfig;
 import io.penstock.broker.metering.TrafficStats;
 import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.options.MqttOptions;
 import io.penstock.broker.options.WebSocketOptions;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.RouteAddress;
@@ -39,7 +40,7 @@ final class Varz implements Page {
                 "leaf",
                 Leafz.settings(
                         options.broker().leaves(), source.broker().leaves().address()));
-        page.putObject("mqtt");
+        page.set("mqtt", mqtt(options));
         page.set("websocket", webSocket(options.broker().webSocket()));
         JetStreamSource jetStream = source.jetStream();
         page.set("jetstream", jetStream == null ? Nodes.object() : jetStream.varz());
@@ -126,6 +127,27 @@ final class Varz implements Page {
         block.put("pool_size", cluster.poolSize());
         block.put("write_deadline", cluster.writeDeadline().toNanos());
         block.put("write_timeout", cluster.retryWrites() ? "retry" : "close");
+        return block;
+    }
+
+    private ObjectNode mqtt(ServerOptions options) {
+        ObjectNode block = Nodes.object();
+        MqttOptions mqtt = options.broker().mqtt();
+        if (mqtt == null) {
+            return block;
+        }
+        InetSocketAddress bound = source.broker().mqttAddress();
+        block.put("host", mqtt.host());
+        block.put("port", bound == null ? mqtt.port() : bound.getPort());
+        Nodes.textIfAny(block, "no_auth_user", mqtt.noAuthUser());
+        if (mqtt.authTimeout() != null) {
+            block.put("auth_timeout", seconds(mqtt.authTimeout()));
+        }
+        Nodes.flagIfSet(block, "tls_map", options.auth().authorization().mqtt().mapsCertificates());
+        if (mqtt.tls() != null) {
+            block.put("tls_timeout", seconds(mqtt.tls().timeout()));
+        }
+        block.put("max_ack_pending", mqtt.maxAckPending());
         return block;
     }
 

@@ -252,7 +252,6 @@ class OptionsTest {
     void refusesFeaturesThatWouldBeMissed() {
         assertThatThrownBy(() -> load("leafnodes { remotes: [ { url: \"ws://h:1\", proxy { url: \"http://p\" } } ] }"))
                 .hasMessageContaining("not available in this version");
-        assertThatThrownBy(() -> load("mqtt { port: 1883 }")).hasMessageContaining("MQTT");
     }
 
     @Test
