@@ -18,6 +18,7 @@ import io.penstock.jetstream.api.stream.BackupRequests;
 import io.penstock.jetstream.api.stream.DirectGet;
 import io.penstock.jetstream.api.stream.LeaderRequests;
 import io.penstock.jetstream.api.stream.MessageRequests;
+import io.penstock.jetstream.api.stream.MqttRequests;
 import io.penstock.jetstream.api.stream.PurgeRequests;
 import io.penstock.jetstream.api.stream.SchemaRequests;
 import io.penstock.jetstream.api.stream.StatusRequests;
@@ -193,6 +194,9 @@ public final class JsApi implements ApiHandler {
             case "SUBJECTS" -> subjects.list(call, require(named, name));
             case "STATUS" -> statuses.status(call, require(named, name));
             case "SCHEDULES" -> statuses.schedules(call, require(named, name));
+            case "MQTT_STATUS" -> MqttRequests.status(call, require(named, name));
+            case "MQTT_SESSIONS" -> MqttRequests.sessions(call, require(named, name));
+            case "MQTT_REMOVE" -> MqttRequests.remove(call, require(named, name));
             case "PURGE" -> purges.purge(call, require(named, name));
             case "SNAPSHOT" -> backups.snapshot(call, require(named, name));
             case "RESTORE" -> backups.restore(call, require(named, name));

@@ -13,11 +13,18 @@ public final class ResponseTypes {
 
     public static final String STREAM_STATUS = "stream_status_response";
     public static final String STREAM_SCHEMAS = "stream_schemas_response";
+    public static final String STREAM_MQTT = "stream_mqtt_response";
     public static final String STREAM_SCHEDULES = "stream_schedules_response";
 
     /** The answers to requests that only Penstock has. */
-    static final Set<String> OWN =
-            Set.of(STREAM_SUBJECTS, STREAM_STATUS, STREAM_SCHEMAS, STREAM_SCHEDULES, CONSUMER_STATUS, CONSUMER_REDRIVE);
+    static final Set<String> OWN = Set.of(
+            STREAM_MQTT,
+            STREAM_SUBJECTS,
+            STREAM_STATUS,
+            STREAM_SCHEMAS,
+            STREAM_SCHEDULES,
+            CONSUMER_STATUS,
+            CONSUMER_REDRIVE);
 
     private ResponseTypes() {}
 
@@ -45,6 +52,7 @@ public final class ResponseTypes {
                     case "SUBJECTS" -> STREAM_SUBJECTS;
                     case "STATUS" -> STREAM_STATUS;
                     case "SCHEMAS" -> STREAM_SCHEMAS;
+                    case "MQTT_STATUS", "MQTT_SESSIONS", "MQTT_REMOVE" -> STREAM_MQTT;
                     case "SCHEDULES" -> STREAM_SCHEDULES;
                     case "PEER" -> peerType("stream", tokens);
                     case "LEADER" -> "stream_leader_stepdown_response";

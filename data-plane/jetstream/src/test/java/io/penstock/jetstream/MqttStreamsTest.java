@@ -1,0 +1,200 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.TestingAttachment.message;
+import static io.penstock.jetstream.TestingMembers.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.internal.Restriction;
+import io.penstock.broker.mqtt.port.Failure;
+import io.penstock.broker.mqtt.port.Loss;
+import io.penstock.broker.mqtt.port.MqttMessage;
+import io.penstock.broker.mqtt.port.Result;
+import io.penstock.protocol.mqtt.MqttHeaders;
+import io.penstock.protocol.mqtt.MqttStreams;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** The two MQTT streams on one node: who sees them, what they count for, and retained messages. */
+class MqttStreamsTest {
+    private final TestingNode node = new TestingNode().start();
+
+    private TestingAttachment connect(String clientId) {
+        return new TestingAttachment(node.hosts, node.loop::advance, clientId);
+    }
+
+    private JsonNode manage(String verb, String body) {
+        var inbox = node.inbox(TestingMessage.MANAGEMENT_INBOX);
+        node.send("$JS.API.STREAM." + verb + "." + MqttStreams.QUEUE, inbox.subject, body.replace('\'', '"'));
+        node.loop.advance(SECOND);
+        inbox.close();
+        return TestingNode.json(inbox.take());
+    }
+
+    private void limitToOneStreamAnd(long bytes) {
+        node.hosts.enable(
+                "A",
+                node.client,
+                new JetStreamLimits(0, bytes, 1, 1, -1, -1, -1, true, Map.of()).withPlan(true, Restriction.NONE));
+        node.loop.advance(SECOND);
+    }
+
+    @Test
+    void clientsCannotListReadChangeOrCopyThem() {
+        assertThat(Answers.error(node.api("STREAM.CREATE.$MQTT_queue", "{}"))).isEqualTo(19020);
+        assertThat(connect("a").retain(message("t", "secret"))).isEqualTo(Result.OK);
+
+        assertThat(node.api("STREAM.NAMES", "").get("total").asInt()).isZero();
+        assertThat(node.api("STREAM.LIST", "").get("streams")).isEmpty();
+        for (String name : MqttStreams.NAMES) {
+            for (String request : List.of(
+                    "STREAM.INFO",
+                    "STREAM.UPDATE",
+                    "STREAM.DELETE",
+                    "STREAM.PURGE",
+                    "STREAM.MSG.GET",
+                    "STREAM.SUBJECTS",
+                    "STREAM.SNAPSHOT",
+                    "STREAM.RESTORE",
+                    "STREAM.SCHEMAS.SET",
+                    "STREAM.MQTT_SESSIONS",
+                    "CONSUMER.CREATE",
+                    "CONSUMER.DURABLE.CREATE",
+                    "CONSUMER.SHARED")) {
+                assertThat(Answers.error(node.api(request + "." + name, "{}")))
+                        .as(request)
+                        .isEqualTo(19020);
+            }
+            for (String copy : List.of("{'name':'C','mirror':{'name':'@'}}", "{'name':'C','sources':[{'name':'@'}]}")) {
+                assertThat(Answers.error(node.api(
+                                "STREAM.CREATE.C", copy.replace("@", name).replace('\'', '"'))))
+                        .isEqualTo(19020);
+            }
+            assertThat(node.client.hasInterest(name)).isFalse();
+        }
+    }
+
+    @Test
+    void theyTakeNoPlaceAndReserveNothing() {
+        limitToOneStreamAnd(1_000_000);
+        assertThat(connect("a").ended).isNull();
+
+        assertThat(Answers.error(node.createStream("S", "\"max_bytes\":1000000")))
+                .isZero();
+        assertThat(node.api("INFO", "").get("streams").asInt()).isEqualTo(1);
+        assertThat(manage("INFO", "").at("/config/max_bytes").asLong()).isEqualTo(500_000);
+    }
+
+    @Test
+    void aFullAccountConnectsButStoresNothing() {
+        limitToOneStreamAnd(1_000_000);
+        node.createStream("S", "\"max_bytes\":1000000");
+        TestingAttachment device = connect("a");
+
+        assertThat(device.retain(message("t", "x")))
+                .isInstanceOfSatisfying(
+                        Result.Failed.class,
+                        failed -> assertThat(failed.failure()).isEqualTo(Failure.LIMIT));
+        assertThat(device.retain(message("t", ""))).isEqualTo(Result.OK);
+    }
+
+    @Test
+    void anAccountWithoutJetStreamIsToldSo() {
+        node.hosts.disable("A");
+        assertThat(connect("a").ended).contains("MQTT needs JetStream");
+    }
+
+    @Test
+    void retainedMessagesAreReplacedDeletedAndExpireInOrder() {
+        TestingAttachment device = connect("a");
+        byte[] expiry = TestingNode.headers(MqttHeaders.EXPIRES, Long.toString(node.loop.now() / 1_000_000 + 5_000));
+        List.of(
+                        message("t.a", "1"),
+                        message("t.b", "1"),
+                        message("t.a", "2"),
+                        message("t.b", ""),
+                        new MqttMessage("t.c", expiry, new byte[] {'3'}))
+                .forEach(one -> device.session.retain(one, _ -> {}));
+
+        assertThat(device.retained("t.*")).containsExactly("t.a=2", "t.c=3");
+        node.loop.advance(30 * SECOND);
+        assertThat(device.retained("t.*")).containsExactly("t.a=2");
+    }
+
+    @Test
+    void pagesOfRetainedMessagesHaveEachMatchOnce() {
+        TestingAttachment device = connect("a");
+        List<String> all = new ArrayList<>();
+        for (int i = 0; i < 5_000; i++) {
+            String payload = "x".repeat(i % 1_000 < 3 ? 40_000 : 1);
+            device.session.retain(message("t." + i + ".v", payload), _ -> {});
+            all.add("t." + i + ".v=" + payload);
+        }
+
+        assertThat(device.retained(">")).isEqualTo(all);
+        for (String pattern : List.of("*.4999.v", "t.4999.>", "t.4999.v")) {
+            assertThat(device.retained(pattern)).containsExactly(all.getLast());
+        }
+    }
+
+    @Test
+    void theControlPlaneListsCountsAndRemovesSessions() {
+        TestingAttachment first = connect("a");
+        first.subscribe("t/#");
+        first.session.count(Loss.PUBLISH_DENIED);
+        first.session.count(Loss.PUBLISH_DENIED);
+        connect("b").session.detach(false, 60);
+
+        JsonNode page = manage("MQTT_SESSIONS", "{'limit':1}");
+        assertThat(page.at("/sessions/0/subscriptions/0/filter").asText()).isEqualTo("t/#");
+        page = manage("MQTT_SESSIONS", "{'after':" + page.get("next") + "}");
+        assertThat(page.findValuesAsText("client_id")).containsExactly("b");
+        assertThat(page.at("/sessions/0").has("expires_at")).isTrue();
+        assertThat(page.hasNonNull("next")).isFalse();
+        JsonNode status = manage("MQTT_STATUS", "");
+        assertThat(status.get("connected").asInt()).isEqualTo(1);
+        assertThat(status.at("/dropped/publish_denied").asInt()).isEqualTo(2);
+
+        assertThat(manage("MQTT_REMOVE", "{'client_id':'a'}").get("removed").asBoolean())
+                .isTrue();
+        assertThat(first.ended).startsWith("REMOVED");
+        assertThat(manage("MQTT_SESSIONS", "{'client_id':'a'}").get("sessions")).isEmpty();
+    }
+
+    @Test
+    void theQueuesSettingsSurviveAnotherCreate() {
+        String config = manage("CREATE", "{'name':'$MQTT_queue'}").get("config").toString();
+        assertThat(Answers.error(manage("UPDATE", config.replace("268435456", "4096"))))
+                .isZero();
+
+        assertThat(manage("CREATE", "{'name':'$MQTT_queue'}")
+                        .at("/config/max_bytes")
+                        .asInt())
+                .isEqualTo(4096);
+    }
+
+    @Test
+    void deletingTheQueueEndsConnectionsAndTheNextOneCreatesIt() {
+        TestingAttachment device = connect("a");
+        manage("DELETE", "");
+
+        assertThat(device.ended).startsWith("REMOVED");
+        assertThat(Answers.error(manage("INFO", ""))).isEqualTo(10059);
+        assertThat(connect("a").ended).isNull();
+    }
+
+    @Test
+    void anAccountWithoutConnectionsKeepsNoLink() {
+        TestingAttachment device = connect("a");
+        device.retain(message("t", "x"));
+        int withLinks = node.client.subscriptions();
+        device.session.detach(false, 0);
+        node.loop.advance(30 * SECOND);
+
+        // The inboxes of two links and of the streams' creation.
+        assertThat(node.client.subscriptions()).isEqualTo(withLinks - 3);
+    }
+}
