@@ -73,6 +73,7 @@ final class PublishEncoder {
             at = writeShort(packetId, out, at);
         }
         if (properties != null) {
+            outbox.countAsContent(properties.length);
             at = MessageHead.copy(properties, out, VariableInteger.write(properties.length, out, at));
         }
         outbox.endMessage(at, content, Content.Form.BARE_PAYLOAD);

@@ -56,6 +56,10 @@ final class SubscriptionTable {
         int free = Arrays.asList(slots).indexOf(null);
         int slot = before != null ? before.slot : free < 0 ? slots.length : free;
         String queue = filter.isShared() ? queueOf(subscription.filter()) : null;
+        if (before == null) {
+            // Another lane can choose this member of a shared group as soon as it is in the graph.
+            set(slot, new Entry(slot, subscription, filter, Match.of(subscription), !filter.isShared()));
+        }
         List<String> live = new ArrayList<>(2);
         for (String pattern : filter.patterns()) {
             boolean permitted = connection.permissions().canSubscribe(pattern, queue);
@@ -112,8 +116,8 @@ final class SubscriptionTable {
     boolean remove(String filter) {
         Entry entry = find(filter);
         if (entry != null) {
-            set(entry.slot, null);
             leaveGraph(entry.slot);
+            set(entry.slot, null);
         }
         return entry != null;
     }

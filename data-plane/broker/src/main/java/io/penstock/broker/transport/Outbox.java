@@ -65,6 +65,11 @@ public final class Outbox {
         return length;
     }
 
+    /** Meters bytes of the current message's head as content. */
+    public void countAsContent(int bytes) {
+        messageBytes += bytes;
+    }
+
     /** Adds the content behind a head that ends at {@code headEnd}. */
     public void endMessage(int headEnd, Content content, Content.Form form) {
         messages++;

@@ -1,0 +1,101 @@
+package io.penstock.broker.mqtt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.broker.mqtt.port.Acknowledgement;
+import io.penstock.broker.mqtt.port.Failure;
+import io.penstock.broker.mqtt.port.Loss;
+import io.penstock.broker.mqtt.port.MqttMessage;
+import io.penstock.broker.mqtt.port.MqttSession;
+import io.penstock.broker.mqtt.port.Queued;
+import io.penstock.broker.mqtt.port.Result;
+import io.penstock.broker.mqtt.port.RetainedPage;
+import io.penstock.broker.mqtt.port.SessionListener;
+import io.penstock.broker.mqtt.port.TopicSubscription;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** A session that records its requests, so that a test decides when and how each is answered. */
+final class TestingSession implements MqttSession {
+    private record Request(String text, Consumer<?> done) {}
+
+    final SessionListener listener;
+    private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
+
+    TestingSession(SessionListener listener) {
+        this.listener = listener;
+    }
+
+    /** Checks the next request, and returns its callback. */
+    @SuppressWarnings("unchecked")
+    Consumer<Result<?>> expect(String text) throws InterruptedException {
+        Request next = requests.poll(60, TimeUnit.SECONDS);
+        assertThat(next).isNotNull().extracting(Request::text).isEqualTo(text);
+        return (Consumer<Result<?>>) next.done;
+    }
+
+    private void note(String text, Consumer<?> done) {
+        requests.add(new Request(text, done));
+    }
+
+    @Override
+    public void subscribe(List<TopicSubscription> subscriptions, Consumer<Result<Void>> done) {
+        done.accept(
+                subscriptions.getFirst().filter().equals("full")
+                        ? new Result.Failed<>(Failure.LIMIT, "full")
+                        : Result.OK);
+    }
+
+    @Override
+    public void unsubscribe(List<String> filters, Consumer<Result<Void>> done) {
+        note("unsubscribe " + filters, done);
+    }
+
+    @Override
+    public void retain(MqttMessage message, Consumer<Result<Void>> done) {
+        note("retain " + message.subject(), done);
+    }
+
+    @Override
+    public void publish(MqttMessage message, int qos, int packetId, Consumer<Result<Queued>> done) {
+        note("publish " + message.subject(), done);
+    }
+
+    @Override
+    public void release(int packetId, Consumer<Result<Boolean>> done) {
+        note("release " + packetId, done);
+    }
+
+    @Override
+    public void acknowledge(int packetId, Acknowledgement kind) {
+        note(kind + " " + packetId, null);
+    }
+
+    @Override
+    public void readRetained(String pattern, RetainedPage.Cursor from, Consumer<Result<RetainedPage>> done) {
+        note("read " + pattern + " after " + from.after(), done);
+    }
+
+    @Override
+    public boolean hasStream(String subject) {
+        return subject.contains("stream");
+    }
+
+    @Override
+    public void count(Loss loss) {
+        note(loss.name(), null);
+    }
+
+    @Override
+    public void dropWill() {
+        note("drop will", null);
+    }
+
+    @Override
+    public void detach(boolean publishWill, long expirySeconds) {
+        note(publishWill ? "detach with will" : "detach", null);
+    }
+}
