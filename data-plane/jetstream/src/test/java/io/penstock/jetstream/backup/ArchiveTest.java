@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.mqtt.MqttSessionTable;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.storage.StoredMessage;
+import io.penstock.storage.store.MemoryStreamStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -132,15 +136,19 @@ class ArchiveTest {
     }
 
     private List<StoredMessage> read(byte[] bytes) throws IOException, InterruptedException {
+        return read(bytes, CONFIG);
+    }
+
+    private List<StoredMessage> read(byte[] bytes, StreamConfig config) throws IOException, InterruptedException {
         Path file = directory.resolve("archive");
         Files.write(file, bytes);
         Archive archive = new Archive(() -> Files.newInputStream(file), TarSnapshot.Terms.of(-1, 0));
-        RestoredStream rest = new RestoredStream("A", CONFIG, NOW);
-        archive.verify(CONFIG, rest, UnaryOperator.identity(), 0, (s, h, p) -> s + h + p);
+        RestoredStream rest = new RestoredStream("A", config, NOW);
+        archive.verify(config, rest, UnaryOperator.identity(), 0, (s, h, p) -> s + h + p);
         List<StoredMessage> messages = new ArrayList<>();
         archive.messages(m ->
                 messages.add(new StoredMessage(m.sequence(), m.timestampNanos(), m.name(), new byte[0], m.body())));
-        assertThat(archive.end(rest, CONFIG)).isNotEmpty();
+        assertThat(archive.end(rest, config)).isNotEmpty();
         return messages;
     }
 
@@ -178,6 +186,24 @@ class ArchiveTest {
             }
             assertThat(harmless).isLessThan(10);
         }
+    }
+
+    @Test
+    void takesMqttSessionsOnlyWholeAndOnlyIntoTheQueue() throws Exception {
+        StreamConfig queue = CONFIG.toBuilder().name(MqttStreams.QUEUE).build();
+        ByteWriter sessions = new ByteWriter(64);
+        new MqttSessionTable(new MemoryStreamStore(), (_, _) -> {}).freeze().accept(sessions);
+        UnaryOperator<byte[]> backup = body -> archive(
+                stated(1, 1, 1, 0),
+                new ArchiveEntry(ArchiveEntry.MQTT_SESSIONS, NOW, 0, 0, body),
+                message("a", 1, "", "x"),
+                ArchiveEntry.END);
+
+        assertThat(read(backup.apply(sessions.toBytes()), queue)).hasSize(1);
+        refuses(backup.apply(sessions.toBytes()), "stands where messages should");
+        assertThatThrownBy(() -> read(sound(), queue)).hasMessageContaining("it has no sessions");
+        assertThatThrownBy(() -> read(backup.apply(new byte[2]), queue))
+                .hasMessageContaining("the MQTT sessions cannot be read");
     }
 
     @Test

@@ -210,10 +210,10 @@ class MqttSessionModelTest {
         }
 
         private void unsubscribe(Session session, MqttSessionState real, String filter) {
-            var change = session.filters.remove(filter) ? MqttOutcome.Change.REMOVED : MqttOutcome.Change.ABSENT;
+            session.filters.remove(filter);
             session.waiting.remove(filter);
             assertThat(apply(new MqttRecord.Unsubscribe(real.id(), real.epoch(), List.of(filter))))
-                    .isEqualTo(new MqttOutcome.Filters(List.of(change)));
+                    .isEqualTo(Status.DONE);
         }
 
         private void release(Session session, MqttSessionState real, int packetId) {
@@ -251,13 +251,11 @@ class MqttSessionModelTest {
             Session session = sessions.get(name);
             List<MqttStep> steps = new ArrayList<>();
             for (long next : session.unsent().stream().limit(random.nextInt(4)).toList()) {
-                var step =
-                        new MqttStep(any(List.of(Kind.SENT_QOS1, Kind.SENT_QOS2, Kind.SKIPPED)), next, (int) next + 7);
+                var step = new MqttStep(any(List.of(Kind.SENT_QOS1, Kind.SENT_QOS2)), next, (int) next + 7);
                 steps.add(step);
                 session.waiting.values().forEach(waiting -> waiting.remove(next));
-                if (step.kind() != Kind.SKIPPED) {
-                    session.inFlight.put(next, step);
-                }
+
+                session.inFlight.put(next, step);
             }
             for (int left = random.nextInt(4); left > 0 && !session.inFlight.isEmpty(); left--) {
                 MqttStep last = any(session.inFlight.values());

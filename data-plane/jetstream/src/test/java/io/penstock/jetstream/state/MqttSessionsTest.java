@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.state.mqtt.MqttApplier;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
-import io.penstock.jetstream.state.mqtt.MqttOutcome.Change;
 import io.penstock.jetstream.state.mqtt.MqttOutcome.Published;
 import io.penstock.jetstream.state.mqtt.MqttOutcome.Status;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
@@ -39,7 +38,8 @@ class MqttSessionsTest {
         MqttSessionState session = queue.attach("c", "a");
         queue.publish(session, 1, 0);
         assertThat(queue.publish(session, 2, 5)).isInstanceOf(MqttOutcome.Refused.class);
-        queue.step(session, Kind.SKIPPED, 1);
+        queue.step(session, Kind.SENT_QOS1, 1);
+        queue.step(session, Kind.DONE, 1);
         queue.publish(session, 3, 0);
         queue.move();
 
@@ -70,12 +70,16 @@ class MqttSessionsTest {
     void boundsSessionsGroupsAndFilters() {
         queue.maxSessions = 2;
         MqttSessionState session = queue.attach("c");
-        assertThat(queue.subscribe(session, "$share/g/a", "$share/h/a")).containsExactly(Change.ADDED, Change.LIMIT);
+        assertThat(queue.subscribe(session, "$share/g/a", "$share/h/a")).isEqualTo(Status.LIMIT);
+        assertThat(queue.table().groupCount()).isZero();
+        assertThat(queue.table().session("c").subscriptions()).isEmpty();
+        queue.subscribe(session, "$share/g/a");
         assertThat(queue.apply(queue.connect("d", true, 0, -1))).isEqualTo(Status.LIMIT);
         for (int i = 1; i < MqttSessionState.MAX_FILTERS; i++) {
-            assertThat(queue.subscribe(session, "t/" + i)).containsExactly(Change.ADDED);
+            assertThat(queue.subscribe(session, "t/" + i)).isEqualTo(Status.DONE);
         }
-        assertThat(queue.subscribe(session, "more", "t/1")).containsExactly(Change.LIMIT, Change.REPLACED);
+        assertThat(queue.subscribe(session, "more")).isEqualTo(Status.LIMIT);
+        assertThat(queue.subscribe(session, "t/1")).isEqualTo(Status.DONE);
         assertThat(queue.apply(queue.connect("c", true, 0, -1))).isInstanceOf(MqttOutcome.Attached.class);
     }
 

@@ -55,14 +55,7 @@ final class TestingQueue {
     MqttRecord.Attach connect(String client, boolean clean, long expiry, long willDelay) {
         byte[] will = willDelay < 0 ? NONE : new byte[] {7};
         return new MqttRecord.Attach(
-                client,
-                new MqttOwner("n1", ++connections),
-                clean,
-                expiry,
-                will,
-                Math.max(0, willDelay),
-                NONE,
-                maxSessions);
+                client, new MqttOwner("n1", ++connections), clean, expiry, will, Math.max(0, willDelay), maxSessions);
     }
 
     MqttSessionState attach(String client, String... filters) {
@@ -71,12 +64,10 @@ final class TestingQueue {
         return session;
     }
 
-    List<MqttOutcome.Change> subscribe(MqttSessionState session, String... filters) {
+    MqttOutcome subscribe(MqttSessionState session, String... filters) {
         var wanted =
                 Arrays.stream(filters).map(filter -> subscription(filter, 2)).toList();
-        return ((MqttOutcome.Filters)
-                        apply(new MqttRecord.Subscribe(session.id(), session.epoch(), wanted, maxSessions)))
-                .changes();
+        return apply(new MqttRecord.Subscribe(session.id(), session.epoch(), wanted, maxSessions));
     }
 
     MqttOutcome publish(MqttSessionState session, long number, int packetId) {

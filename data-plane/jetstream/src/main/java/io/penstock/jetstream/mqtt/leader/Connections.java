@@ -67,7 +67,6 @@ final class Connections {
                 attach.expirySeconds(),
                 will,
                 willDelay,
-                Headers.NONE,
                 request.maxSessions());
         change(attach.clientId(), record, Replies.TAKEN_OVER, outcome -> {
             if (outcome instanceof MqttOutcome.Attached attached) {

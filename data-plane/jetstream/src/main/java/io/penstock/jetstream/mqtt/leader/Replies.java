@@ -25,8 +25,6 @@ final class Replies {
             case MqttOutcome.Refused(ApiError error) -> refused(error);
             case MqttOutcome.Status.STALE -> DETACHED;
             case MqttOutcome.Status.LIMIT -> new Reply.Failed(Failure.LIMIT, limit);
-            case MqttOutcome.Filters filters
-            when filters.changes().contains(MqttOutcome.Change.LIMIT) -> new Reply.Failed(Failure.LIMIT, limit);
             default -> DONE;
         };
     }

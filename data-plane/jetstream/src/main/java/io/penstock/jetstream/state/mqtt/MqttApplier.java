@@ -1,8 +1,6 @@
 package io.penstock.jetstream.state.mqtt;
 
-import io.penstock.jetstream.state.mqtt.MqttOutcome.Change;
 import io.penstock.jetstream.state.mqtt.MqttOutcome.Status;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -86,7 +84,7 @@ public final class MqttApplier {
         if (before != null && record.owner().equals(before.attachment().displaced())) {
             return Status.STALE;
         }
-        if ((before == null && isFull(record.maxSessions()))
+        if ((before == null && room(record.maxSessions()) == 0)
                 || (record.will().length > 0 && table.dueWills().size() >= MAX_DUE_WILLS)) {
             return Status.LIMIT;
         }
@@ -103,8 +101,7 @@ public final class MqttApplier {
                 now,
                 record.expirySeconds(),
                 record.will(),
-                record.willDelaySeconds(),
-                record.details());
+                record.willDelaySeconds());
         if (kept != null) {
             return attached(table.attach(kept, attachment));
         }
@@ -129,8 +126,9 @@ public final class MqttApplier {
                 session, session.attachment().resumed(), session.attachment().displaced());
     }
 
-    private boolean isFull(int maxSessions) {
-        return table.sessionCount() + table.groupCount() >= Math.min(maxSessions, MqttSessionTable.MAX_SESSIONS);
+    private int room(int maxSessions) {
+        int most = Math.min(maxSessions, MqttSessionTable.MAX_SESSIONS);
+        return Math.max(0, most - table.sessionCount() - table.groupCount());
     }
 
     private void detach(MqttSessionState session, boolean publishWill, long expirySeconds) {
@@ -179,35 +177,29 @@ public final class MqttApplier {
 
     private MqttOutcome subscribe(MqttSessionState session, MqttRecord.Subscribe record) {
         Map<String, MqttSubscription> next = byFilter(session);
-        List<Change> changes = new ArrayList<>();
         long start = table.lastSequence() + 1;
         for (MqttSubscription wanted : record.subscriptions()) {
             MqttSubscription old = next.get(wanted.filter());
-            boolean newGroup = wanted.shared() && table.group(wanted.filter()) == null;
-            if ((old == null && next.size() >= MqttSessionState.MAX_FILTERS)
-                    || (newGroup && isFull(record.maxSessions()))) {
-                changes.add(Change.LIMIT);
-                continue;
-            }
-            if (newGroup) {
-                createGroup(wanted, start);
-            }
             next.put(wanted.filter(), wanted.startingAt(old != null && old.qos() > 0 ? old.start() : start));
-            changes.add(old == null ? Change.ADDED : Change.REPLACED);
         }
+        List<MqttSubscription> newGroups = next.values().stream()
+                .filter(each -> each.shared() && table.group(each.filter()) == null)
+                .toList();
+        if (next.size() > MqttSessionState.MAX_FILTERS || newGroups.size() > room(record.maxSessions())) {
+            return Status.LIMIT;
+        }
+        newGroups.forEach(member -> createGroup(member, start));
         table.subscribe(session, List.copyOf(next.values()));
-        removeEmptyGroups(record.subscriptions());
-        return new MqttOutcome.Filters(changes);
+        return Status.DONE;
     }
 
     private MqttOutcome unsubscribe(MqttSessionState session, List<String> filters) {
         List<MqttSubscription> before = session.subscriptions();
         Map<String, MqttSubscription> next = byFilter(session);
-        List<Change> changes = new ArrayList<>();
-        filters.forEach(filter -> changes.add(next.remove(filter) == null ? Change.ABSENT : Change.REMOVED));
+        filters.forEach(next::remove);
         table.subscribe(session, List.copyOf(next.values()));
         removeEmptyGroups(before);
-        return new MqttOutcome.Filters(changes);
+        return Status.DONE;
     }
 
     private static Map<String, MqttSubscription> byFilter(MqttSessionState session) {

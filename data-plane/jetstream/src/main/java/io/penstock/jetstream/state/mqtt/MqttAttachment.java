@@ -21,8 +21,7 @@ public record MqttAttachment(
         long since,
         long expirySeconds,
         byte[] will,
-        long willDelaySeconds,
-        byte[] details) {
+        long willDelaySeconds) {
     private static final byte[] EMPTY = {};
 
     /** The largest interval of MQTT 5, which means for ever. */
@@ -30,15 +29,15 @@ public record MqttAttachment(
 
     /** A shared group has no connection and never expires. */
     static MqttAttachment ofGroup(long epoch, long now) {
-        return new MqttAttachment(epoch, null, null, false, now, ENDLESS_SECONDS, EMPTY, 0, EMPTY);
+        return new MqttAttachment(epoch, null, null, false, now, ENDLESS_SECONDS, EMPTY, 0);
     }
 
     MqttAttachment ended(long now, long expiry) {
-        return new MqttAttachment(epoch, null, displaced, resumed, now, expiry, will, willDelaySeconds, details);
+        return new MqttAttachment(epoch, null, displaced, resumed, now, expiry, will, willDelaySeconds);
     }
 
     MqttAttachment withoutWill() {
-        return new MqttAttachment(epoch, owner, displaced, resumed, since, expirySeconds, EMPTY, 0, details);
+        return new MqttAttachment(epoch, owner, displaced, resumed, since, expirySeconds, EMPTY, 0);
     }
 
     /** When the session ends; {@link Long#MAX_VALUE} while it is connected or if it never does. */
@@ -59,7 +58,7 @@ public record MqttAttachment(
         MqttOwner.encode(owner, out.varint(epoch));
         MqttOwner.encode(displaced, out);
         out.bool(resumed).varint(since).varint(expirySeconds);
-        out.block(will).varint(willDelaySeconds).block(details);
+        out.block(will).varint(willDelaySeconds);
     }
 
     static MqttAttachment decode(ByteReader in) {
@@ -71,7 +70,6 @@ public record MqttAttachment(
                 in.varint(),
                 in.varint(),
                 in.block(),
-                in.varint(),
-                in.block());
+                in.varint());
     }
 }

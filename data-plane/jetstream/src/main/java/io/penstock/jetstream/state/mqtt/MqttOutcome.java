@@ -1,7 +1,6 @@
 package io.penstock.jetstream.state.mqtt;
 
 import io.penstock.protocol.jetstream.ApiError;
-import java.util.List;
 
 /** The result of applying an {@link MqttRecord}. */
 public sealed interface MqttOutcome {
@@ -11,7 +10,7 @@ public sealed interface MqttOutcome {
         NOT_OPEN,
         /** The session or will is gone, or the connection no longer owns it. Nothing changed. */
         STALE,
-        /** There are too many sessions or unpublished wills, or the publish was refused when it first came. */
+        /** There are too many sessions, filters or unpublished wills, or the publish was refused when it first came. */
         LIMIT
     }
 
@@ -26,18 +25,6 @@ public sealed interface MqttOutcome {
 
     /** @param session as it was last; its owner has to be closed */
     record Removed(MqttSessionState session) implements MqttOutcome {}
-
-    /** What happened to each filter of a SUBSCRIBE or UNSUBSCRIBE. */
-    record Filters(List<Change> changes) implements MqttOutcome {}
-
-    enum Change {
-        ADDED,
-        REPLACED,
-        REMOVED,
-        ABSENT,
-        /** The session has too many filters, or the account has no room for another shared group. */
-        LIMIT
-    }
 
     /**
      * @param sequence in the queue, even if no session needs the message. Repeats at QoS 2 and of a will get the same

@@ -45,7 +45,6 @@ public sealed interface MqttRecord {
      *
      * @param expirySeconds how long the session outlives the connection
      * @param will opaque here; empty for none
-     * @param details opaque here: what a later leader has to know about the connection
      * @param maxSessions the account's bound on sessions and shared groups
      */
     record Attach(
@@ -55,7 +54,6 @@ public sealed interface MqttRecord {
             long expirySeconds,
             byte[] will,
             long willDelaySeconds,
-            byte[] details,
             int maxSessions)
             implements MqttRecord {
         @Override
@@ -66,7 +64,6 @@ public sealed interface MqttRecord {
                     .varint(expirySeconds)
                     .block(will)
                     .varint(willDelaySeconds)
-                    .block(details)
                     .varint(maxSessions);
         }
     }
@@ -79,7 +76,7 @@ public sealed interface MqttRecord {
         }
     }
 
-    /** Adds or replaces subscriptions. A replaced one keeps its queued messages unless it falls to QoS 0. */
+    /** Adds or replaces subscriptions, all or none. A replaced one keeps its messages unless it falls to QoS 0. */
     record Subscribe(long session, long epoch, List<MqttSubscription> subscriptions, int maxSessions)
             implements OfSession {
         @Override
@@ -183,15 +180,8 @@ public sealed interface MqttRecord {
         int code = in.u8();
         return switch (code) {
             case 1 ->
-                new Attach(
-                        in.text(),
-                        MqttOwner.decode(in),
-                        in.bool(),
-                        in.varint(),
-                        in.block(),
-                        in.varint(),
-                        in.block(),
-                        (int) in.varint());
+                new Attach(in.text(), MqttOwner.decode(in), in.bool(), in.varint(), in.block(), in.varint(), (int)
+                        in.varint());
             case 2 -> new Detach(in.varint(), in.varint(), in.bool(), in.varint() - 1);
             case 3 ->
                 new Subscribe(in.varint(), in.varint(), Lists.decode(in, MqttSubscription::decode), (int) in.varint());

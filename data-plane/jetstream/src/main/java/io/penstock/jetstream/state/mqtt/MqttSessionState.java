@@ -120,8 +120,8 @@ public final class MqttSessionState {
         return qos;
     }
 
-    /** The highest sequence that was sent or skipped. */
-    public long cursor() {
+    /** The highest sequence that was sent. */
+    long cursor() {
         return cursor;
     }
 
@@ -149,12 +149,6 @@ public final class MqttSessionState {
             steps.add(stepAt(at));
         }
         return steps;
-    }
-
-    /** The last step of one unfinished delivery, or null. */
-    public MqttStep inFlight(long sequence) {
-        int at = inFlight.find(sequence);
-        return at == LongTable.NONE ? null : stepAt(at);
     }
 
     private MqttStep stepAt(int at) {
@@ -204,10 +198,6 @@ public final class MqttSessionState {
         return switch (step.kind()) {
             case SENT_QOS1, SENT_QOS2 -> send(step);
             case RECEIVED, DONE -> acknowledge(step);
-            case SKIPPED -> {
-                cursor = Math.max(cursor, step.sequence());
-                yield 0;
-            }
         };
     }
 
@@ -246,8 +236,11 @@ public final class MqttSessionState {
     }
 
     long encodedBytes() {
-        int opaque = attachment.will().length + attachment.details().length;
-        return rows() * ENCODED_ROW_BYTES + ENCODED_FIXED_BYTES + name.length() + opaque + subscriptionBytes;
+        return rows() * ENCODED_ROW_BYTES
+                + ENCODED_FIXED_BYTES
+                + name.length()
+                + attachment.will().length
+                + subscriptionBytes;
     }
 
     private long rows() {

@@ -19,9 +19,7 @@ public record MqttStep(Kind kind, long sequence, int packetId) {
         /** PUBREC came. The message is no longer needed, and PUBREL is owed until PUBCOMP. */
         RECEIVED(2),
         /** PUBACK or PUBCOMP came, or the delivery was given up. */
-        DONE(3),
-        /** Moves the cursor to the sequence without sending. Each needed message takes a step of its own. */
-        SKIPPED(4);
+        DONE(3);
 
         private static final List<Kind> BY_CODE = List.of(values());
 
