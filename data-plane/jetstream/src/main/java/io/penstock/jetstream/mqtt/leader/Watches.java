@@ -3,7 +3,8 @@ package io.penstock.jetstream.mqtt.leader;
 import io.penstock.jetstream.state.index.FilterIndex;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
-import io.penstock.storage.StreamState;
+import io.penstock.storage.StorageException;
+import io.penstock.storage.StreamStore;
 import io.penstock.storage.SubjectState;
 import java.util.HashMap;
 import java.util.Map;
@@ -71,24 +72,32 @@ final class Watches {
         Watch watch = new Watch(pattern);
         index.put(SubjectFilter.of(pattern), 0, watch);
         queue.charge(WATCH_BYTES);
-        StreamState state = queue.store().state();
-        if (state.messages() <= SMALL_QUEUE_MESSAGES || !locate(watch)) {
+        if (!locate(watch)) {
             watch.first = 0;
-            watch.last = state.lastSequence();
+            watch.last = queue.store().state().lastSequence();
         }
         return watch;
     }
 
-    /** Spares a device the search through other devices' backlogs. Returns false if too many subjects may match. */
+    /** Spares a device the search through other devices' backlogs. Returns whether it has set the watch's range. */
     private boolean locate(Watch watch) {
-        watch.first = queue.store().state().lastSequence();
-        if (!Subjects.hasWildcard(watch.pattern)) {
-            return include(watch, queue.store().subject(watch.pattern));
+        StreamStore store = queue.store();
+        if (store.state().messages() <= SMALL_QUEUE_MESSAGES) {
+            return false;
         }
-        String prefix = watch.pattern.split("[*>]", 2)[0];
-        SubjectFilter filter = SubjectFilter.of(watch.pattern);
-        return queue.store().subjects(filter, prefix, null, MAX_SCANNED_SUBJECTS, (_, held) -> include(watch, held))
-                == null;
+        watch.first = store.state().lastSequence();
+        try {
+            if (!Subjects.hasWildcard(watch.pattern)) {
+                return include(watch, store.subject(watch.pattern));
+            }
+            String prefix = watch.pattern.split("[*>]", 2)[0];
+            SubjectFilter filter = SubjectFilter.of(watch.pattern);
+            return store.subjects(filter, prefix, null, MAX_SCANNED_SUBJECTS, (_, held) -> include(watch, held))
+                    == null;
+        } catch (StorageException _) {
+            // The search meets the same error, and the dispatcher logs and retries that.
+            return false;
+        }
     }
 
     private static boolean include(Watch watch, SubjectState held) {
