@@ -205,6 +205,11 @@ resource "penstock_edge_site" "e" {
   account = penstock_account.b.id
   name    = "shop-7"
 }
+resource "penstock_mqtt_device" "d" {
+  account = penstock_account.b.id
+  name    = "press-7"
+  publish = ["plant/press-7/#"]
+}
 resource "penstock_notification_channel" "n" {
   name    = "off-SUFFIX"
   type    = "webhook"

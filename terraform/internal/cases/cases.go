@@ -178,6 +178,7 @@ var Kinds = []Case{
   overlap = "1h"
 }`, Ignore: []string{"jwt", "keepers", "overlap", "state"}},
 	edgeSite,
+	mqttDevice,
 	snapshotSchedule,
 	notificationChannel,
 	alertRule,

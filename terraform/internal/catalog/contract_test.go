@@ -31,6 +31,7 @@ var derived = map[string][]string{
 	"credential":      {"user_id", "user_public_key"},
 	"kv_entry":        {"account_id", "bucket", "key"},
 	"schema":          {"account_id", "compatibility", "compatibility_policy"},
+	"mqtt_settings":   {"account_id"},
 	"schema_bindings": {"account_id"},
 	"subscription":    {"current_plan", "scheduled_at"},
 }
@@ -115,6 +116,8 @@ func TestEveryAddressIsAnOperation(t *testing.T) {
 			checks["PUT"] = item
 		case "schema":
 			checks["GET"], checks["POST"], checks["DELETE"] = collection+"/latest", collection, item
+		case "mqtt_settings":
+			checks["PATCH"] = item
 		case "sso":
 			checks["PUT"], checks["DELETE"] = item, item
 		case "budget":

@@ -43,6 +43,7 @@ func regionURLs() []kind.Attr {
 		computed("client_urls", kind.List, "Addresses of the NATS protocol"),
 		computed("websocket_urls", kind.List, "Addresses of NATS over WebSocket"),
 		computed("leaf_urls", kind.List, "Addresses for leaf nodes"),
+		computed("mqtt_urls", kind.List, "Addresses for MQTT clients"),
 	}
 }
 
@@ -80,6 +81,7 @@ func connectionInfo() *engine.Data {
 		{Name: "account", Type: kind.String, Mode: kind.Required, Doc: "Id of the account"},
 		computed("client_urls", kind.List, "Addresses of the NATS protocol"),
 		computed("websocket_urls", kind.List, "Addresses of NATS over WebSocket"),
+		computed("mqtt_url", kind.String, "Address for MQTT clients; null if the service has none"),
 		computed("tls_required", kind.Bool, "Whether only TLS is accepted"),
 		computed("account_public_key", kind.String, "The account's public nkey"),
 		computed("server_version", kind.String, "Version of the broker; null when none has answered yet"),

@@ -48,7 +48,7 @@ func scope() kind.Attr {
 		unset(number("subscriptions", "Subscriptions of one connection; -1 is unlimited"), unlimited),
 		unset(sizeOf("payload", "payload_bytes", "Largest message; -1 is the account's limit"), unlimitedSize),
 		unset(sizeOf("data", "data_bytes", "Bytes in flight; -1 is unlimited"), unlimitedSize),
-		{Name: "connection_types", Type: kind.Set, Mode: kind.Follow, Restricts: true, OneOf: []string{"STANDARD", "WEBSOCKET", "LEAFNODE", "MQTT", "IN_PROCESS"}, Doc: "How users may connect; empty: in every way"},
+		{Name: "connection_types", Type: kind.Set, Mode: kind.Follow, Restricts: true, OneOf: []string{"STANDARD", "WEBSOCKET", "LEAFNODE", "MQTT", "MQTT_WS", "IN_PROCESS"}, Doc: "How users may connect; empty: in every way"},
 		{Name: "source_cidrs", Type: kind.Set, Mode: kind.Follow, Restricts: true, Check: check.CIDR, Doc: "Addresses they may come from; empty: any"},
 		{Name: "bearer", Type: kind.Bool, Mode: kind.Follow, Grants: true, Doc: "Whether the JWT alone is enough, without the key"},
 	}}

@@ -36,6 +36,9 @@ func (s *Server) perform(x *exchange) (int, map[string]any) {
 	if status, body, ok := s.channelSecret(x); ok {
 		return status, body
 	}
+	if status, body, ok := s.mqtt(x); ok {
+		return status, body
+	}
 	if status, body, ok := s.special(x); ok {
 		return status, body
 	}
@@ -293,7 +296,7 @@ func (s *Server) special(x *exchange) (int, map[string]any, bool) {
 		return status, body, true
 	case strings.HasSuffix(x.op.template, "/connect-info"):
 		return 200, map[string]any{"client_urls": []any{"nats://127.0.0.1:4222"}, "websocket_urls": []any{}, "tls_required": false,
-			"account_public_key": nil, "server_version": nil, "jetstream_domain": nil, "regions": []any{}}, true
+			"account_public_key": nil, "server_version": nil, "jetstream_domain": nil, "mqtt_url": "mqtt://127.0.0.1:1883", "regions": []any{}}, true
 	case strings.HasSuffix(x.op.template, "/permissions/check"):
 		return 200, map[string]any{"allowed": true, "permission": x.query.Get("permission"), "resource": OrganizationID, "reason": "role owner", "trace": []any{},
 			"principal": map[string]any{"kind": "service_account", "id": NewID("sa"), "name": "ci"}}, true

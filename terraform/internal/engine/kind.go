@@ -32,7 +32,7 @@ type Kind struct {
 	NameField string
 	// ByName kinds are addressed by parent and name, and have no id of the API.
 	ByName bool
-	// Single kinds exist at most once in each organisation. They are ByName, have no list, and are imported by their organisation.
+	// Single kinds exist at most once in each parent. They are ByName, have no list, and are imported by their parent.
 	Single bool
 	// Unlisted kinds have no list for `terraform query`.
 	Unlisted bool

@@ -59,6 +59,18 @@ func MakeToken(ctx context.Context, env *Env, path string, body api.Object, keep
 	})
 }
 
+// MakeDevice creates an MQTT device. If the answer was lost, it rotates the device's password.
+func MakeDevice(ctx context.Context, env *Env, path string, body api.Object) (*api.Answer, error) {
+	return once(ctx, env, path, body, true, "device", func(lost string) (*api.Answer, error) {
+		issued, err := Issue(ctx, env, "/v1/users/"+url.PathEscape(lost)+"/actions/rotate", api.Object{"overlap": "0s"}, false)
+		if err != nil {
+			return nil, err
+		}
+		device, err := env.Client.Get(ctx, "/v1/mqtt-devices/"+url.PathEscape(lost), nil)
+		return &api.Answer{Body: api.Object{"device": device, "password": issued.Body["jwt"]}}, err
+	})
+}
+
 // once sends a POST whose answer holds a secret and an object; renew gets another secret where the object's was lost.
 func once(ctx context.Context, env *Env, path string, body api.Object, keep bool, object string, renew func(lost string) (*api.Answer, error)) (*api.Answer, error) {
 	id := func(answer *api.Answer) string {

@@ -1,0 +1,130 @@
+package catalog
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/penstock/terraform-provider-penstock/internal/api"
+	"github.com/penstock/terraform-provider-penstock/internal/check"
+	"github.com/penstock/terraform-provider-penstock/internal/engine"
+	"github.com/penstock/terraform-provider-penstock/internal/kind"
+)
+
+// MqttDevice is a user that connects over MQTT with a password.
+var MqttDevice = &engine.Kind{
+	Name: "mqtt_device",
+	Doc: "An MQTT login that is limited to its topics. Set `store_in_state` to get its `password`. To keep the password out of the state, " +
+		"use the `jwt` of the ephemeral resource `penstock_credential`, with this `id` as its `user`. An account's first device needs an admin, " +
+		"because it creates the group `mqtt-devices` and turns `bearer_tokens_allowed` on. Destroying a device revokes its passwords.",
+	Collection:   "/v1/accounts/{account}/mqtt/devices",
+	Item:         "/v1/mqtt-devices/{id}",
+	Parent:       Account,
+	ParentAttr:   "account",
+	NameField:    "name",
+	Identity:     []string{"id"},
+	CreateSchema: "MqttDeviceCreate", ObjectSchema: "MqttDevice",
+	Example:  "such as acme/prod/orders/press-7",
+	Validate: validateDevice,
+	Plan:     planDevice,
+	Create:   createDevice,
+	Change:   rotateDevice,
+	Finish:   finishDevice,
+	Attrs: append([]kind.Attr{
+		id("`usr_…`: a device is a user"),
+		account(kind.Replaced, "device"),
+		{Name: "name", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, Check: check.UserName, Doc: "Name, unique among the account's users"},
+		topicFilters("publish", "Topic filters that it may publish to; empty: none"),
+		topicFilters("subscribe", "Topic filters that it may subscribe to; empty: none"),
+		{Name: "ttl", Type: kind.Duration, Mode: kind.Optional, Local: true, Min: int64(time.Minute), Max: int64(8760 * time.Hour), Doc: "Life of the password; default: a year. A change rotates it"},
+		{Name: "password", Type: kind.String, Mode: kind.Computed, Local: true, Sensitive: true, Doc: "The MQTT password, for any user name; null unless store_in_state is set"},
+		{Name: "issued_at", Type: kind.Time, Mode: kind.Computed, Local: true, Doc: "When the device was created, or when Terraform last rotated its password"},
+		volatile(computed("expires_at", kind.Time, "When its newest password ends. Set rotate_after to renew it before then")),
+		createdAt(),
+		timeouts(),
+	}, deviceRotationAttrs()...),
+}
+
+func topicFilters(name, doc string) kind.Attr {
+	return kind.Attr{Name: name, Type: kind.Set, Mode: kind.Follow, Change: kind.Replaced, Check: check.DeviceTopic, Doc: doc}
+}
+
+func deviceRotationAttrs() []kind.Attr {
+	attrs := rotationAttrs("password", 720*time.Hour)
+	for i := range attrs {
+		attrs[i].Doc = strings.Replace(attrs[i].Doc, "of the same name", "`penstock_credential`", 1)
+	}
+	return attrs
+}
+
+func validateDevice(config kind.Values) []engine.Fault {
+	for _, name := range []string{"publish", "subscribe"} {
+		if filters, _ := config[name].([]any); len(filters) > 0 || kind.IsUnknown(config[name]) {
+			return nil
+		}
+	}
+	return []engine.Fault{{Attr: "publish", Text: "Give at least one topic filter in publish or subscribe."}}
+}
+
+func planDevice(_ context.Context, env *engine.Env, step *engine.PlanStep) error {
+	if step.State != nil {
+		if why := dueFor(step, env.Time(), "issued_at", "password", "ttl"); why != "" {
+			open(step, "password", "issued_at", "expires_at")
+			step.Warnings = append(step.Warnings, "The password is rotated: "+why+".")
+		}
+	}
+	if kind.IsUnknown(step.Plan["store_in_state"]) {
+		open(step, "password")
+	}
+	if mayStore(step.Plan) {
+		step.Warnings = append(step.Warnings, "store_in_state keeps a secret in the state: everybody who can read the state can connect with it.")
+	} else {
+		step.Plan["password"] = nil
+	}
+	return nil
+}
+
+func createDevice(ctx context.Context, env *engine.Env, k *engine.Kind, plan kind.Values, _ api.Object) (*api.Answer, error) {
+	path, err := engine.Expand(k.Collection, plan)
+	if err != nil {
+		return nil, err
+	}
+	body, err := kind.Body([]kind.Attr{{Name: "name"}, {Name: "publish", Type: kind.Set}, {Name: "subscribe", Type: kind.Set}, {Name: "ttl", Type: kind.Duration}}, plan)
+	if err != nil {
+		return nil, err
+	}
+	answer, err := engine.MakeDevice(ctx, env, path, body)
+	if err != nil {
+		return nil, k.ExplainExisting(err, plan)
+	}
+	device, _ := answer.Body["device"].(api.Object)
+	answer.Body = with(device, "password", answer.Body["password"])
+	return answer, nil
+}
+
+// rotateDevice reads the device before it rotates, so that a failed read cannot lose the new password.
+func rotateDevice(ctx context.Context, env *engine.Env, k *engine.Kind, state, plan kind.Values, _ api.Object, _ string) (*api.Answer, error) {
+	device, err := k.Load(ctx, env, state)
+	if err != nil || !kind.IsUnknown(plan["issued_at"]) {
+		return device, err
+	}
+	issued, err := issue(ctx, env, "/v1/users/{id}/actions/rotate", state, plan, true)
+	if err != nil {
+		return nil, err
+	}
+	device.Body["password"], device.Body["issued_at"], device.Body["expires_at"] = issued.Body["jwt"], issued.Body["issued_at"], issued.Body["expires_at"]
+	return device, nil
+}
+
+func finishDevice(values kind.Values, object api.Object) {
+	if at := api.Text(object, "issued_at"); at != "" {
+		values["issued_at"] = at
+	} else if !known(values, "issued_at") {
+		values["issued_at"] = values["created_at"]
+	}
+	if password := api.Text(object, "password"); values["store_in_state"] != true {
+		values["password"] = nil
+	} else if password != "" {
+		values["password"] = password
+	}
+}

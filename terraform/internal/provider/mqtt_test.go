@@ -1,0 +1,50 @@
+package provider_test
+
+import (
+	"regexp"
+	"testing"
+
+	"github.com/hashicorp/terraform-plugin-testing/compare"
+	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
+	"github.com/hashicorp/terraform-plugin-testing/statecheck"
+	"github.com/hashicorp/terraform-plugin-testing/tfjsonpath"
+
+	"github.com/penstock/terraform-provider-penstock/internal/contract"
+)
+
+func TestMqttPasswordAndQueueSettings(t *testing.T) {
+	f := serve(t)
+	const device, settings = "penstock_mqtt_device.d", "penstock_mqtt_settings.s"
+	config := func(filter string, stored bool, keeper, queue string) string {
+		return f.with(`%s
+resource "penstock_mqtt_device" "d" {
+  account        = penstock_account.a.id
+  name           = "press-7"
+  publish        = [%q]
+  store_in_state = %t
+  keepers        = { round = %q }
+}
+resource "penstock_mqtt_settings" "s" {
+  account = penstock_account.a.id
+  %s
+}`, base, filter, stored, keeper, queue)
+	}
+	passwords := statecheck.CompareValue(compare.ValuesDiffer())
+	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+		{Config: config("a/#/b", true, "1", ""), ExpectError: regexp.MustCompile("does not fit")},
+		{
+			PreConfig: func() { f.Inject(contract.Fault{Method: "POST", Path: "/mqtt/devices", Lose: true, Times: 2}) },
+			Config:    config("a/#", true, "1", `queue_discard = "new"`),
+			// The test server's rotated passwords, unlike its first ones, begin with eyJ.
+			Check:             resource.TestMatchResourceAttr(device, "password", regexp.MustCompile("^eyJ")),
+			ConfigStateChecks: []statecheck.StateCheck{passwords.AddStateValue(device, tfjsonpath.New("password"))},
+		},
+		{ResourceName: settings, ImportState: true, ImportStateVerify: true},
+		{
+			Config:            config("a/#", true, "2", ""),
+			Check:             resource.TestCheckResourceAttr(settings, "queue_discard", "old"),
+			ConfigStateChecks: []statecheck.StateCheck{passwords.AddStateValue(device, tfjsonpath.New("password"))},
+		},
+		{Config: config("b/#", false, "2", ""), Check: resource.TestCheckNoResourceAttr(device, "password")},
+	}})
+}
