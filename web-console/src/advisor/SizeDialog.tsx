@@ -44,7 +44,7 @@ export function SizeDialog({ account, finding, fix, onClose }: Props) {
         placeholder=""
         value={size.text}
         unit={size.unit}
-        onChange={(text) => setSize({ ...size, text })}
+        onChange={(text) => setSize((old) => ({ ...old, text }))}
         onUnit={(unit) => setSize({ ...size, unit })}
         error={problemOf(reading) ?? apply.call.error?.fieldReasons.max_bytes}
       />
