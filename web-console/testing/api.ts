@@ -9,6 +9,7 @@ import { consumersRoutes } from './responses/consumers';
 import { credentialsRoutes } from './responses/credentials';
 import { historyRoutes } from './responses/history';
 import { linksRoutes } from './responses/links';
+import { mqttRoutes } from './responses/mqtt';
 import { peopleRoutes } from './responses/people';
 import { schemasRoutes } from './responses/schemas';
 import { CSRF, sessionRoutes } from './responses/session';
@@ -34,6 +35,7 @@ export const ROUTES = new Map(
     sessionRoutes,
     sharingRoutes,
     snapshotsRoutes,
+    mqttRoutes,
     staffRoutes,
     streamsRoutes,
   ].flat(2),

@@ -3,6 +3,7 @@ import { emptyState, IDS, iso, makeConsumer, makeIssuance, makeStream, makeUser,
 import { freightAccess } from './access-state';
 import type { Consumer, Stream } from '../src/api/types';
 import { DAY, idOf } from './ids';
+import { usedMqtt } from './responses/mqtt';
 
 const HOUR = 3_600_000;
 
@@ -119,6 +120,7 @@ export function freightState(now: () => number = () => Date.now()): TestingState
   state.dismissed = true;
   state.access = freightAccess(t, state.person);
   state.billing = freightBilling();
+  state.mqtt = usedMqtt();
   state.projects = ['production', 'staging'];
   state.otherAccounts = [
     { name: 'freight-staging', project_id: idOf('proj', 'staging') },

@@ -1,6 +1,7 @@
 import { type AccessState, emptyAccess } from './access-state';
 import { type BillingState, emptyBilling } from './billing-state';
 import { DAY, IDS, iso, newId, stamps } from './ids';
+import { type MqttState, unusedMqtt } from './responses/mqtt';
 import type { Health } from '../src/api/health';
 import type { Connector } from '../src/connectors/api';
 import type { Binding, SchemaVersion } from '../src/schemas/api';
@@ -38,6 +39,7 @@ export interface TestingState {
   projects: string[];
   otherAccounts: { name: string; project_id: string }[];
   snapshotSchedules: object[];
+  mqtt: MqttState;
   connectors: Connector[];
   /** Oldest first. */
   schemas: SchemaVersion[];
@@ -125,6 +127,7 @@ export function emptyState(now: () => number = () => Date.now()): TestingState {
     projects: ['default'],
     otherAccounts: [],
     snapshotSchedules: [],
+    mqtt: unusedMqtt(),
     connectors: [],
     schemas: [],
     balancer: {},
@@ -137,6 +140,7 @@ export function region(name: string, port: number, state: Region['state'] = 'up'
     state,
     client_urls: [`nats://127.0.0.1:${port}`],
     websocket_urls: [`ws://127.0.0.1:${port + 5000}`],
+    mqtt_urls: [`mqtt://127.0.0.1:${port - 4222 + 1883}`],
     leaf_urls: [`nats-leaf://127.0.0.1:${port + 3200}`],
   };
 }

@@ -1,7 +1,7 @@
 import { CONNECTION, SITE } from '../../testing/responses/links';
 import { A, opens, type Shot } from './shot';
 
-/** Connections and edge sites. */
+/** Connections, edge sites and MQTT. */
 export const LINKS: readonly Shot[] = [
   { name: 'connections', path: `${A}/connections` },
   { name: 'connections-empty', path: `${A}/connections`, state: 'fresh' },
@@ -11,4 +11,19 @@ export const LINKS: readonly Shot[] = [
   { name: 'edge-sites', path: `${A}/edge-sites` },
   { name: 'edge-site-add', path: `${A}/edge-sites`, state: 'fresh', act: opens('Add edge site') },
   { name: 'edge-site', path: `${A}/edge-sites/${SITE}` },
+  { name: 'mqtt', path: `${A}/mqtt` },
+  { name: 'mqtt-add', path: `${A}/mqtt`, state: 'fresh', act: opens('Add device') },
+  {
+    name: 'mqtt-password',
+    path: `${A}/mqtt`,
+    act: async (page) => {
+      await opens('Add device')(page);
+      await page.getByLabel('Name', { exact: true }).fill('oven');
+      await page.keyboard.press('Enter');
+      await page.getByText('I have stored it').first().waitFor();
+    },
+  },
+  { name: 'mqtt-sessions', path: `${A}/mqtt?tab=sessions` },
+  { name: 'mqtt-retained', path: `${A}/mqtt?tab=retained` },
+  { name: 'mqtt-queue', path: `${A}/mqtt?tab=queue` },
 ];

@@ -17,6 +17,8 @@ export const FINDINGS: Record<FindingKind, string> = {
   origin_stalled: 'Stalled mirror or source',
   connector_stalled: 'Stalled connector',
   schema_violations: 'Schema violations',
+  mqtt_messages_dropped: 'Dropped MQTT messages',
+  mqtt_publishes_refused: 'Refused MQTT publishes',
   edge_site_disconnected: 'Disconnected edge site',
   snapshot_failed: 'Failed scheduled snapshot',
   archive_full: 'Full or nearly full archive',

@@ -53,6 +53,7 @@ export function auditWords(event: Event): AuditWords {
     .replace(/[._]/g, ' ')
     .replace('organization', 'organisation')
     .replace('signing key', 'signing-key')
+    .replace('mqtt', 'MQTT')
     .replace('kv ', 'KV ');
   const what = noun.charAt(0).toUpperCase() + noun.slice(1);
   const past = verb === 'updated' ? 'changed' : verb.replace(/_/g, ' ');

@@ -6,6 +6,7 @@ export const KINDS: Record<Connection['kind'], string> = {
   client: 'Client',
   websocket: 'WebSocket',
   leaf: 'Leaf node',
+  mqtt: 'MQTT',
 };
 
 export const EVENT_TYPES: Record<ConnectionEvent['type'], Finding> = {

@@ -14,6 +14,7 @@ import { type ApiDocument, operationsOf } from './openapi';
 const TITLES: Record<string, string> = {
   kv: 'KV buckets',
   'edge-sites': 'Edge sites',
+  mqtt: 'MQTT',
   signup: 'Sign-up',
   organizations: 'Organisations',
 };

@@ -1,5 +1,5 @@
 import { IconPlus } from '@tabler/icons-react';
-import { useParams } from '@tanstack/react-router';
+import { Link, useParams } from '@tanstack/react-router';
 import { useId, useState } from 'react';
 import { asApiError } from '../api/error';
 import { useClientUsers } from './client-users';
@@ -158,6 +158,11 @@ export function ConnectPage() {
                   {address}
                 </Command>
               ))}
+              {info.data.mqtt_url ? (
+                <Link className="small" to="/accounts/$account/mqtt" params={{ account }}>
+                  Connect an MQTT device
+                </Link>
+              ) : null}
               <p className="tiny ink3">
                 {info.data.tls_required ? 'TLS is required.' : 'Plain TCP: this is a local or development broker.'}
                 {info.data.server_version ? ` Broker ${info.data.server_version}.` : ''}

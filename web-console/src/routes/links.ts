@@ -1,5 +1,6 @@
 import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
 import { account } from './parents';
+import { tabSearch } from './tab-search';
 
 const KEYS = ['q', 'user', 'kind', 'subject', 'consumer', 'sort', 'type', 'connection', 'action', 'queue'] as const;
 
@@ -42,5 +43,13 @@ const edgeSite = createRoute({
   component: lazyRouteComponent(() => import('../edge-sites/EdgeSitePage'), 'EdgeSitePage'),
 });
 
+const mqtt = createRoute({
+  getParentRoute: () => account,
+  path: '/mqtt',
+  staticData: { crumb: { text: 'MQTT' } },
+  validateSearch: tabSearch('sessions', 'retained', 'queue'),
+  component: lazyRouteComponent(() => import('../mqtt/MqttPage'), 'MqttPage'),
+});
+
 /** The routes below an account. */
-export const linkRoutes = [connections, edgeSites.addChildren([edgeSiteList, edgeSite])] as const;
+export const linkRoutes = [connections, mqtt, edgeSites.addChildren([edgeSiteList, edgeSite])] as const;

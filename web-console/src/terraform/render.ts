@@ -7,6 +7,7 @@ import { BILLING_PROFILE, BUDGET, SUBSCRIPTION } from './billing';
 import { CONNECTOR, secretsComment } from './connectors';
 import { EDGE_SITE } from './edge';
 import { block, Expression, quoted } from './hcl';
+import { MQTT_DEVICE, MQTT_SETTINGS } from './mqtt';
 import { SCHEMA, SCHEMA_BINDINGS } from './schemas';
 import { SNAPSHOT_SCHEDULE } from './snapshots';
 import { CONSUMER, KV_BUCKET, KV_ENTRY, OBJECT_BUCKET, STREAM, STREAM_SHARE } from './streams';
@@ -76,6 +77,8 @@ const KINDS = {
   },
   connector: { attributes: CONNECTOR, label: name, importId: (object) => path(object.account_id, object.id), comment: secretsComment },
   edge_site: { attributes: EDGE_SITE, label: (object) => String(object.domain), importId: id },
+  mqtt_device: { attributes: MQTT_DEVICE, label: name, importId: id },
+  mqtt_settings: { attributes: MQTT_SETTINGS, label: () => 'this', importId: (object) => path(object.account_id) },
   export: { attributes: EXPORT, label: name, importId: id },
   share: { attributes: SHARE, label: (object) => `share_${String(object.target_account_id ?? object.target_public_key).slice(-6)}`, importId: id, shape: (object) => oneTarget(object, 'target_account_id', 'target_public_key') },
   stream_share: {

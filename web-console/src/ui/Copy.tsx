@@ -67,11 +67,11 @@ export function CopyButton({ text, what, children, className, blocked }: Props) 
   );
 }
 
-/** A command to run in a terminal, as text that can be selected and copied. */
-export function Command({ children, what = 'command' }: { children: string; what?: string }) {
+/** A command to run in a terminal, as text that can be selected and copied. `shown` replaces it on the screen only. */
+export function Command({ children, what = 'command', shown = children }: { children: string; what?: string; shown?: string }) {
   return (
     <div className="command">
-      <code tabIndex={0}>{children}</code>
+      <code tabIndex={0}>{shown}</code>
       <CopyButton text={children} what={what} />
     </div>
   );

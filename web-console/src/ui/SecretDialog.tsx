@@ -11,7 +11,7 @@ interface Props {
   /** The name of what is shown: "token". */
   what: string;
   secret: string;
-  /** How it is used, without the secret in it. */
+  /** How it is used. The secret in a command is hidden until "Show", and always copied. */
   commands: readonly string[];
   onDone: () => void;
   children?: React.ReactNode;
@@ -79,7 +79,7 @@ export function SecretDialog({ title, lead, what, secret, commands, onDone, chil
         <div className="stack">
           <div className="label">Use it</div>
           {commands.map((command) => (
-            <Command key={command}>{command}</Command>
+            <Command key={command} shown={shown ? command : command.replaceAll(secret, hidden)}>{command}</Command>
           ))}
         </div>
       ) : null}

@@ -139,9 +139,16 @@ export const accountRoutes = [
     'GET /onboarding': onboarding,
     'GET /connect-info': ({ state }) => {
       const regions = state.regions.all.filter(({ name }) => state.regions.open.includes(name));
-      const { client_urls, websocket_urls } = found(regions[0]);
+      const { client_urls, websocket_urls, mqtt_urls } = found(regions[0]);
       const server = { tls_required: false, server_version: '2.15.3', jetstream_domain: 'penstock' };
-      return { client_urls, websocket_urls, account_public_key: ACCOUNT_KEY, ...server, regions };
+      return {
+        client_urls,
+        websocket_urls,
+        mqtt_url: mqtt_urls[0],
+        account_public_key: ACCOUNT_KEY,
+        ...server,
+        regions,
+      };
     },
   }),
 ];

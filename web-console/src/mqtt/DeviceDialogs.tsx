@@ -1,0 +1,99 @@
+import { useState } from 'react';
+import { useConnectInfo } from '../api/queries';
+import { Ago } from '../ui/Ago';
+import { DangerDialog } from '../ui/DangerDialog';
+import { noteDone } from '../ui/done-notes';
+import { Choice } from '../ui/Field';
+import { FormDialog } from '../ui/FormDialog';
+import { SecretDialog } from '../ui/SecretDialog';
+import { type Device, useDeleteDevice, useNewPassword } from './api';
+
+interface PasswordProps {
+  account: string;
+  name: string;
+  password: string;
+  commands?: readonly string[];
+  onDone: () => void;
+}
+
+export function PasswordDialog({ account, name, password, commands = [], onDone }: PasswordProps) {
+  const url = useConnectInfo(account).data?.mqtt_url;
+  return (
+    <SecretDialog
+      title={
+        <>
+          Password for <span className="mono break">{name}</span>
+        </>
+      }
+      lead={`Copy it now: it is never shown again.${commands.length ? ' A copied command includes it.' : ''}`}
+      what="password"
+      secret={password}
+      commands={commands}
+      onDone={onDone}
+    >
+      <dl className="pairs">
+        <dt>Address</dt>
+        <dd className="mono">{url ?? '–'}</dd>
+        <dt>User name</dt>
+        <dd className="mono">{name}</dd>
+        <dt>Client id</dt>
+        <dd>Any that no other device of the account uses</dd>
+      </dl>
+    </SecretDialog>
+  );
+}
+
+interface Props {
+  device: Device;
+  onClose: () => void;
+}
+
+const OVERLAPS = [
+  { value: '72h', label: 'In 3 days' },
+  { value: '720h', label: 'In 30 days' },
+  { value: '0s', label: 'At once' },
+];
+
+export function NewPasswordDialog({ device, onClose }: Props) {
+  const [overlap, setOverlap] = useState('72h');
+  const [password, setPassword] = useState<string | null>(null);
+  const issue = useNewPassword(device);
+  const issued = (text: string) => {
+    setPassword(text);
+    issue.reset();
+  };
+  if (password)
+    return <PasswordDialog account={device.account_id} name={device.name} password={password} onDone={onClose} />;
+  return (
+    <FormDialog
+      opened
+      onClose={onClose}
+      title={<span className="break">New password for {device.name}</span>}
+      lead="The device keeps its topics and its session."
+      act="Issue password"
+      call={issue.call}
+      onSubmit={() => issue.mutate(overlap, { onSuccess: issued })}
+    >
+      <Choice label="Revoke the present password" value={overlap} options={OVERLAPS} onChange={setOverlap} />
+    </FormDialog>
+  );
+}
+
+export function DeleteDeviceDialog({ device, onClose }: Props) {
+  const remove = useDeleteDevice(device);
+  const last = device.last_connected_at;
+  return (
+    <DangerDialog
+      opened
+      onClose={onClose}
+      act="Delete device"
+      name={device.name}
+      impact={[{ what: 'Last connected', figure: last ? <Ago time={last} /> : 'never' }]}
+      consequence="Its passwords are revoked and its connections closed, which has no undo. Its session and retained messages stay."
+      onConfirm={async () => {
+        await remove.mutateAsync();
+        noteDone(`Device ${device.name} deleted.`);
+      }}
+    />
+  );
+}

@@ -1,0 +1,50 @@
+import { fireEvent, screen, within } from '@testing-library/react';
+import { expect, it } from 'vitest';
+import { freightState } from '../../testing/freight';
+import { renderApp } from '../../testing/render-app';
+import { PASSWORD } from '../../testing/responses/mqtt';
+import { IDS } from '../../testing/seed';
+
+const open = (search = '') => renderApp(`/accounts/${IDS.account}/mqtt${search}`, freightState());
+const dialog = async () => within(await screen.findByRole('dialog'));
+const fill = (label: string | RegExp, value: string) =>
+  fireEvent.change(screen.getByLabelText(label), { target: { value } });
+
+it('adds a device with pasted topics, and copies a command whose password stays hidden', async () => {
+  const { api, user } = open();
+  await user.click(await screen.findByText('Add device'));
+  await user.type(await screen.findByLabelText('Name'), ' oven ');
+  fill(/^May publish to/, 'plant.>');
+  screen.getByText(/looks like a NATS subject/);
+  fill(/^May publish to/, '\ufeffPlant/+/heat \r\n\r\n"a/#", a/#');
+  await user.click((await dialog()).getByRole('button', { name: 'Add device' }));
+  await user.click(await screen.findByLabelText('Copy command'));
+
+  expect(api.state.mqtt.devices.at(-1)).toMatchObject({
+    name: 'oven',
+    publish: ['Plant/+/heat', 'a/#'],
+    subscribe: ['commands/oven/#'],
+  });
+  expect(await navigator.clipboard.readText()).toContain(`-P ${PASSWORD} `);
+  expect(document.body.innerHTML).not.toContain(PASSWORD);
+});
+
+it('removes the session whose client id has characters of a URL', async () => {
+  const { api, user } = open('?tab=sessions');
+  await user.click(await screen.findByLabelText('Remove session till+3/a&b'));
+  await user.type(await screen.findByLabelText(/to go on/), 'till+3/a&b{Enter}');
+  await screen.findByText('Session till+3/a&b removed.');
+  expect(api.state.mqtt.sessions.map((session) => session.client_id)).toEqual(['press-7']);
+});
+
+it('warns before a smaller queue drops messages, and saves the chosen unit', async () => {
+  const { api, user } = open('?tab=queue');
+  await user.click(await screen.findByText('Edit queue'));
+  await dialog();
+  fill('Size', '2');
+  screen.getByText('Save and drop messages');
+  fill('Unit of size', 'GB');
+  await user.click(screen.getByText('Save queue'));
+  await screen.findByText('Queue saved.');
+  expect(api.state.mqtt.settings.queue_max_bytes).toBe(2e9);
+});

@@ -1,0 +1,14 @@
+import type { Attribute } from './attributes';
+
+export const MQTT_DEVICE: readonly Attribute[] = [
+  { name: 'account', field: 'account_id', type: 'reference', required: true },
+  { name: 'name', type: 'text', required: true },
+  { name: 'publish', type: 'list' },
+  { name: 'subscribe', type: 'list' },
+];
+
+export const MQTT_SETTINGS: readonly Attribute[] = [
+  { name: 'account', field: 'account_id', type: 'reference', required: true },
+  { name: 'queue_max_bytes', type: 'size', default: 256 * 1024 * 1024 },
+  { name: 'queue_discard', type: 'text', default: 'old' },
+];

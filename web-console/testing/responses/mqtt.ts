@@ -1,0 +1,96 @@
+import type { Device, Retained, Session, Status } from '../../src/mqtt/api';
+import { ACCOUNT, added, page, remove, routes } from '../call';
+import { idOf, IDS } from '../ids';
+
+const AT = '2026-11-30T09:00:00Z';
+export const MQTT_URL = 'mqtt://127.0.0.1:1883';
+export const PASSWORD = 'eyJ0eXAiOiJKV1QifQ.testing-device.signature';
+
+const DEVICE: Device = {
+  id: idOf('usr', 'press'),
+  account_id: IDS.account,
+  signing_key_group_id: idOf('skg', 'mqtt'),
+  name: 'press-7',
+  publish: ['plant/press-7/#', 'alarms/+/press-7'],
+  subscribe: ['commands/press-7/#'],
+  ttl: '8760h',
+  state: 'active',
+  expires_at: '2027-11-30T09:00:00Z',
+  last_connected_at: AT,
+  created_at: AT,
+  etag: '"1"',
+};
+
+const SESSION: Session = {
+  client_id: 'press-7',
+  connected: true,
+  expires_at: null,
+  subscriptions: [{ filter: 'commands/press-7/#', qos: 1 }],
+  unacknowledged_messages: 1,
+  has_will: true,
+};
+
+const RETAINED: Retained = {
+  topic: 'plant/press-7/state',
+  qos: 1,
+  time: AT,
+  size: 16,
+  payload: { encoding: 'utf8', data: '{"running":true}', truncated: false },
+};
+
+export interface MqttState {
+  devices: Device[];
+  sessions: Session[];
+  retained: Retained[];
+  settings: Pick<Status, 'queue_max_bytes' | 'queue_discard'>;
+}
+
+export function unusedMqtt(): MqttState {
+  return { devices: [], sessions: [], retained: [], settings: { queue_max_bytes: 2 ** 28, queue_discard: 'old' } };
+}
+
+export function usedMqtt(): MqttState {
+  const offline = { client_id: 'till+3/a&b', connected: false, expires_at: '2027-01-20T09:00:00Z' };
+  return { ...unusedMqtt(), devices: [DEVICE], sessions: [SESSION, { ...SESSION, ...offline }], retained: [RETAINED] };
+}
+
+function status({ sessions, retained, settings }: MqttState): Status {
+  const started = sessions.length > 0;
+  return {
+    started,
+    sessions: sessions.length,
+    connected_sessions: sessions.filter((session) => session.connected).length,
+    queued_messages: started ? 48_210 : 0,
+    queued_bytes: started ? 31_457_280 : 0,
+    retained_messages: retained.length,
+    retained_bytes: retained.length * RETAINED.size,
+    dropped: started
+      ? [{ reason: 'queue_full', count: 1204, description: 'The full queue dropped its oldest messages.' }]
+      : [],
+    etag: '"1"',
+    ...settings,
+  };
+}
+
+export const mqttRoutes = [
+  routes(`${ACCOUNT}/mqtt`, {
+    GET: ({ state }) => status(state.mqtt),
+    PATCH: ({ state, body }) => {
+      Object.assign(state.mqtt.settings, body);
+      return status(state.mqtt);
+    },
+    'GET /devices': ({ state }) => page(state.mqtt.devices),
+    'POST /devices': ({ state, body }) => ({
+      device: added(state.mqtt.devices, { ...DEVICE, id: idOf('usr', 'added'), ...body }),
+      mqtt_url: MQTT_URL,
+      username: body.name,
+      password: PASSWORD,
+      publish_command: `mosquitto_pub -h 127.0.0.1 -p 1883 -V 5 -q 1 -u oven -P ${PASSWORD} -t devices/oven/test -m hello`,
+      subscribe_command: null,
+      code: null,
+    }),
+    'GET /sessions': ({ state }) => page(state.mqtt.sessions),
+    'DELETE /sessions': ({ state, query }) => remove(state.mqtt.sessions, (row) => row.client_id === query.client_id),
+    'GET /retained': ({ state }) => page(state.mqtt.retained),
+  }),
+];
