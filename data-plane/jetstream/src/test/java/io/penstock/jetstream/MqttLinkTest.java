@@ -114,6 +114,27 @@ class MqttLinkTest {
     }
 
     @Test
+    void aPublishIsNotSentAfterAnEarlierOneTimedOut() {
+        TestingMembers cluster = new TestingMembers(7, 3, 3, "");
+        cluster.awaitGroups(3);
+        TestingAttachment subscriber = connect(cluster, "n1", "subscriber");
+        subscriber.subscribe("t");
+        String other = queue(cluster).group().options().serverName().equals("n2") ? "n3" : "n2";
+        TestingAttachment publisher = connect(cluster, other, "publisher");
+        cluster.router.isolate(other);
+        publisher.session.publish(message("t", "1"), 1, 1, _ -> {});
+        cluster.nodes.run(4 * SECOND);
+        publisher.session.publish(message("t", "2"), 1, 2, _ -> {});
+        publisher.await(() -> publisher.ended != null);
+        cluster.router.heal();
+        cluster.nodes.run(5 * SECOND);
+
+        connect(cluster, other, "publisher").session.publish(message("t", "1"), 1, 1, _ -> {});
+        subscriber.await(() -> !subscriber.received.isEmpty());
+        assertThat(subscriber.received).containsExactly("1");
+    }
+
+    @Test
     void theStreamsAreCreatedWhileANodeIsDown() {
         TestingMembers cluster = new TestingMembers(7, 3, 3, "");
         cluster.awaitGroups(3);

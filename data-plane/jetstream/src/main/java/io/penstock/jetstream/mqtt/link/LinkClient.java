@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -52,13 +53,15 @@ public final class LinkClient {
     private static final class Call {
         private final byte[] body;
         private final long deadline;
+        private final BooleanSupplier wanted;
         /** Null once it was called. */
         private Consumer<ByteReader> done;
 
         /** Whether it is sent again on the next link. */
         private boolean repeated = true;
 
-        Call(byte[] body, long deadline, Consumer<ByteReader> done) {
+        Call(byte[] body, long deadline, BooleanSupplier wanted, Consumer<ByteReader> done) {
+            this.wanted = wanted;
             this.body = body;
             this.deadline = deadline;
             this.done = done;
@@ -130,9 +133,14 @@ public final class LinkClient {
 
     /** @param done gets the reply in a later turn, or null after the timeout, when the outcome is unknown */
     public void ask(byte[] request, long timeoutNanos, Consumer<ByteReader> done) {
+        ask(request, timeoutNanos, () -> true, done);
+    }
+
+    /** @param wanted asked each time the request is to be sent; if false, the request is dropped without an answer */
+    public void ask(byte[] request, long timeoutNanos, BooleanSupplier wanted, Consumer<ByteReader> done) {
         assert loop.inLoop();
         lastUsed = loop.steady();
-        Call call = new Call(request, lastUsed + timeoutNanos, done);
+        Call call = new Call(request, lastUsed + timeoutNanos, wanted, done);
         hold(call.bytes());
         unsent.add(call);
         if (tick == null) {
@@ -150,7 +158,7 @@ public final class LinkClient {
     private void sendWaiting() {
         while (frames != null && windowBytes < MAX_WINDOW_BYTES && !unsent.isEmpty()) {
             Call call = unsent.remove();
-            if (call.done == null) {
+            if (call.done == null || !call.wanted.getAsBoolean()) {
                 hold(-call.bytes());
             } else {
                 sent.put(++requests, call);

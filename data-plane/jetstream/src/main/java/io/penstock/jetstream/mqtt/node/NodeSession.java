@@ -53,6 +53,9 @@ final class NodeSession implements MqttSession, AccountLinks.Member {
     private State state = State.CONNECTING;
     private long publishes;
 
+    /** Once a request has timed out, later ones must not take effect without it: the client will repeat them all. */
+    private boolean timedOut;
+
     NodeSession(AccountLinks links, long connection, Attach request, SessionListener listener) {
         this.links = links;
         this.connection = connection;
@@ -82,10 +85,15 @@ final class NodeSession implements MqttSession, AccountLinks.Member {
     }
 
     /** After a timeout the connection cannot know its session's state, so it ends. */
+    private void timeOut() {
+        timedOut = true;
+        end(Failure.UNAVAILABLE, NO_LEADER);
+    }
+
     private void ask(Request request, long timeoutNanos, Consumer<Reply> done) {
-        links.queue().ask(request.encode(), timeoutNanos, reply -> {
+        links.queue().ask(request.encode(), timeoutNanos, () -> !timedOut || timeoutNanos == NO_TIMEOUT, reply -> {
             if (reply == null) {
-                end(Failure.UNAVAILABLE, NO_LEADER);
+                timeOut();
             } else {
                 done.accept(Reply.decode(reply));
             }
@@ -208,8 +216,16 @@ final class NodeSession implements MqttSession, AccountLinks.Member {
                         message.headers(),
                         message.payload(),
                         ttlSeconds(message),
-                        error -> done.accept(
-                                error == null ? Result.OK : new Result.Failed<>(failure(error), error.description()))));
+                        () -> !timedOut,
+                        error -> retained(error, done)));
+    }
+
+    private void retained(ApiError error, Consumer<Result<Void>> done) {
+        if (RetainedClient.UNAVAILABLE.equals(error)) {
+            timeOut();
+        } else {
+            done.accept(error == null ? Result.OK : new Result.Failed<>(failure(error), error.description()));
+        }
     }
 
     private long ttlSeconds(MqttMessage message) {
@@ -221,9 +237,6 @@ final class NodeSession implements MqttSession, AccountLinks.Member {
     }
 
     private static Failure failure(ApiError error) {
-        if (error.equals(RetainedClient.UNAVAILABLE)) {
-            return Failure.UNAVAILABLE;
-        }
         boolean tooLarge = error.errCode() == JsError.STREAM_MESSAGE_EXCEEDS_MAXIMUM.code()
                 || error.errCode() == JsError.STREAM_HEADER_EXCEEDS_MAXIMUM.code();
         return tooLarge ? Failure.REJECTED : Failure.LIMIT;

@@ -8,6 +8,7 @@ import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.mqtt.MqttStreams;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** An account's retained messages, wherever their stream is led. Calls keep their order. Owned by the context's loop. */
@@ -41,6 +42,17 @@ public final class RetainedClient {
      * @param done gets null once the change is on disk; it may be called before this returns
      */
     public void store(String subject, byte[] headers, byte[] payload, long ttlSeconds, Consumer<ApiError> done) {
+        store(subject, headers, payload, ttlSeconds, () -> true, done);
+    }
+
+    /** @param wanted once it is false, the change is not sent or repeated, and {@code done} may never be called */
+    public void store(
+            String subject,
+            byte[] headers,
+            byte[] payload,
+            long ttlSeconds,
+            BooleanSupplier wanted,
+            Consumer<ApiError> done) {
         if (link.isFull()) {
             done.accept(JsError.STREAM_TOO_MANY_REQUESTS.of());
             return;
@@ -57,6 +69,7 @@ public final class RetainedClient {
         link.ask(
                 out.toBytes(),
                 TIMEOUT_NANOS,
+                wanted,
                 reply -> done.accept(reply == null ? UNAVAILABLE : RetainedWire.readOutcome(reply)));
     }
 
