@@ -2,6 +2,8 @@ package io.penstock.controlplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.MqttStorage;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.PostgresResource;
@@ -38,6 +40,7 @@ class PurgeTest extends ApiTest {
                         .post(tenant.accountPath() + "/users", Map.of("name", "u"))
                         .text("id"));
         ResourceSeeds.add(tenant, broker, ids);
+        broker.startMqtt(tenant.account());
         tenant.api().post(tenant.accountPath() + "/streams", Map.of("name", "S", "subjects", List.of("s")));
         broker.publish(tenant.account(), "s", "one");
         tenant.api().delete(tenant.accountPath() + "/streams/S", "If-Match", "*");
@@ -53,6 +56,8 @@ class PurgeTest extends ApiTest {
                 () -> tenant.api().get(tenant.accountPath()).status() == 404 ? tenant : null);
 
         assertThat(bean(TestingAccountService.class).account(tenant.account())).isNull();
+        assertThat(new MqttStorage(bean(JetStream.class), tenant.account()).infos())
+                .isEmpty();
         for (String table :
                 List.of("issuance", "broker_user", "signing_key_group", "account_import", "stream_record")) {
             assertThat(count(tenant, table)).as(table).isZero();

@@ -79,11 +79,17 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
             Await.until(PATIENCE, () -> Files.exists(folder.resolve("bootstrap/operator.conf")) ? folder : null);
             Await.until(PATIENCE, () -> listens(servicePort) ? folder : null);
             resolverFolder = folder.resolve("jwt");
-            broker = startNode(folder);
+            int mqttPort = TestingNatsServer.freePort();
+            broker = startNode(folder, mqttPort);
             return Map.of(
-                    "penstock.account-service.url", "http://127.0.0.1:" + servicePort,
-                    "penstock.broker.urls", nodeUrl(),
-                    "penstock.client-urls", nodeUrl());
+                    "penstock.account-service.url",
+                    "http://127.0.0.1:" + servicePort,
+                    "penstock.broker.urls",
+                    nodeUrl(),
+                    "penstock.mqtt-urls",
+                    "mqtt://127.0.0.1:" + mqttPort,
+                    "penstock.client-urls",
+                    nodeUrl());
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -119,13 +125,18 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
         return builder.start();
     }
 
-    private static TestingNatsServer startNode(Path folder) throws IOException {
+    private static TestingNatsServer startNode(Path folder, int mqttPort) throws IOException {
+        // A node of the previous release does not take the block.
+        String mqtt = System.getProperty("penstock.test.node", "").isEmpty()
+                ? "mqtt { listen: \"127.0.0.1:" + mqttPort + "\" }"
+                : "";
         return TestingNatsServer.start(
                 node, nodePort, folder, """
                 include "bootstrap/operator.conf"
                 resolver { type: full, dir: "%s", allow_delete: true }
                 jetstream { store_dir: "%s", max_file_store: 1TB, max_memory_store: 64GB }
-                """.formatted(folder.resolve("jwt"), folder.resolve("js")));
+                %s
+                """.formatted(folder.resolve("jwt"), folder.resolve("js"), mqtt));
     }
 
     /** The node to test with. */

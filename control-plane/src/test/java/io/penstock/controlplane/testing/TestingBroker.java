@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.Broker;
 import io.penstock.controlplane.clients.broker.Broker.Node;
 import io.penstock.controlplane.clients.broker.Messaging;
+import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.quarkus.arc.Unremovable;
@@ -47,6 +48,22 @@ public class TestingBroker implements Broker, Messaging {
         private final Map<String, ObjectNode> consumers = new TreeMap<>();
         private long last;
         private ObjectNode schemas = JsonNodeFactory.instance.objectNode();
+    }
+
+    /** Creates the MQTT streams, with the session `press` and a retained message on `state`. */
+    public synchronized void startMqtt(String account) {
+        ObjectNode config = json.createObjectNode()
+                .put("max_bytes", MqttStreams.DEFAULT_QUEUE_BYTES)
+                .put("discard", "old");
+        MqttStreams.NAMES.forEach(name -> create(account, config.put("name", name)));
+        stream(account, MqttStreams.RETAINED)
+                .messages
+                .put(
+                        1L,
+                        json.createObjectNode()
+                                .put("subject", "state")
+                                .put("seq", 1)
+                                .put("time", EPOCH));
     }
 
     /** Stores a message as a publish would. */
@@ -175,7 +192,7 @@ public class TestingBroker implements Broker, Messaging {
         String call = parts[0] + (parts.length > 1 ? "." + parts[1] : "");
         switch (call) {
             case "INFO" ->
-                answer.put("streams", streams(account).size())
+                answer.put("streams", listed(account, body).size())
                         .put("consumers", 0)
                         .put("storage", 0)
                         .put("memory", 0);
@@ -183,17 +200,10 @@ public class TestingBroker implements Broker, Messaging {
                 list(
                         answer,
                         "streams",
-                        streams(account).values().stream()
-                                .filter(one -> !body.hasNonNull("subject")
-                                        || keeps(one, body.path("subject").asText()))
-                                .map(this::info)
-                                .toList());
+                        listed(account, body).stream().map(this::info).toList());
             case "STREAM.NAMES" -> {
                 ArrayNode names = answer.putArray("streams");
-                streams(account).values().stream()
-                        .filter(one -> !body.hasNonNull("subject")
-                                || keeps(one, body.path("subject").asText()))
-                        .forEach(one -> names.add(one.config.path("name")));
+                listed(account, body).stream().forEach(one -> names.add(one.config.path("name")));
                 answer.put("total", names.size());
             }
             case "STREAM.CHECK_CREATE", "STREAM.CHECK_UPDATE" -> {
@@ -214,6 +224,9 @@ public class TestingBroker implements Broker, Messaging {
                                 account,
                                 stream(account, parts[2]).config.path("name").asText()));
             case "STREAM.SCHEMAS" -> answer.setAll(schemas(stream(account, parts[3]), parts[2], body));
+            case "STREAM.MQTT_STATUS", "STREAM.MQTT_REMOVE" -> stream(account, parts[2]);
+            case "STREAM.MQTT_SESSIONS" ->
+                answer.putArray("sessions").addObject().put("client_id", "press");
             case "STREAM.SCHEDULES" -> answer.putArray("schedules");
             case "CONSUMER.STATUS", "CONSUMER.REDRIVE" -> consumerStatus(account, parts[2], parts[3], answer);
             case "STREAM.SUBJECTS" -> subjects(stream(account, parts[2]), body, answer);
@@ -451,6 +464,14 @@ public class TestingBroker implements Broker, Messaging {
 
     private Map<String, Stream> streams(String account) {
         return accounts.computeIfAbsent(account, id -> new TreeMap<>());
+    }
+
+    private List<Stream> listed(String account, ObjectNode query) {
+        return streams(account).values().stream()
+                .filter(one -> !MqttStreams.isMqtt(one.config.path("name").asText()))
+                .filter(one -> !query.hasNonNull("subject")
+                        || keeps(one, query.path("subject").asText()))
+                .toList();
     }
 
     private Stream stream(String account, String name) {

@@ -50,18 +50,18 @@ public final class MqttStorage {
                 .orElse(MissingNode.getInstance());
     }
 
-    /** Creates the queue if needed. */
-    public JsonNode configureQueue(long maxBytes, String discard) {
+    /** Creates the queue if needed. A null size keeps the present one. */
+    public JsonNode configureQueue(Long maxBytes, String discard) {
         JsonNode queue = info(MqttStreams.QUEUE)
                 .orElseGet(() -> jetStream.ensure(
                         account,
                         "STREAM.CREATE." + MqttStreams.QUEUE,
                         JsonNodeFactory.instance.objectNode().put("name", MqttStreams.QUEUE)));
         ObjectNode config = queue.path("config").deepCopy();
-        return jetStream.ensure(
-                account,
-                "STREAM.UPDATE." + MqttStreams.QUEUE,
-                config.put("max_bytes", maxBytes).put("discard", discard));
+        if (maxBytes != null) {
+            config.put("max_bytes", maxBytes);
+        }
+        return jetStream.ensure(account, "STREAM.UPDATE." + MqttStreams.QUEUE, config.put("discard", discard));
     }
 
     /** Deletes both streams, and the copies that regions made while they were cut off. */

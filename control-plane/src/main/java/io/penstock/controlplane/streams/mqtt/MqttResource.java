@@ -38,7 +38,7 @@ import java.util.Objects;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** An account's MQTT figures and the settings of its queue. */
-@Path("/v1/accounts/{account}/mqtt")
+@Path("/v1")
 @Tag("mqtt")
 @Produces("application/json")
 @RunOnVirtualThread
@@ -118,6 +118,7 @@ public class MqttResource {
     }
 
     @GET
+    @Path("/accounts/{account}/mqtt")
     @Requires(Permission.STREAMS_READ)
     @Endpoint(id = "getMqtt", summary = "Read the MQTT figures and queue settings")
     public RestResponse<MqttStatus> get(@PathParam("account") String account) {
@@ -125,6 +126,7 @@ public class MqttResource {
     }
 
     @PATCH
+    @Path("/accounts/{account}/mqtt")
     @Requires(Permission.STREAMS_WRITE)
     @Consumes({"application/merge-patch+json", "application/json"})
     @Endpoint(id = "updateMqtt", summary = "Change the MQTT queue's settings")
@@ -148,18 +150,21 @@ public class MqttResource {
                                     .warning("The oldest queued messages are dropped.")
                             : outcome));
         }
-        if (!after.equals(before)) {
+        // A small account's queue starts below the default size, so a given size counts even if it equals the default.
+        if (!after.equals(before) || (queue.isMissingNode() && patch.queueMaxBytes() != null)) {
+            Long maxBytes = body.object().has("queue_max_bytes") ? after.queueMaxBytes() : null;
             audit.around(
                     account,
                     "mqtt.updated",
                     path(account),
-                    Map.of("queue_max_bytes", after.queueMaxBytes(), "queue_discard", after.queueDiscard()),
-                    () -> storage.configureQueue(after.queueMaxBytes(), after.queueDiscard()));
+                    Map.of("patch", body.object()),
+                    () -> storage.configureQueue(maxBytes, after.queueDiscard()));
         }
         return Etags.ok(status(storage));
     }
 
     @DELETE
+    @Path("/accounts/{account}/mqtt")
     @Requires(Permission.STREAMS_WRITE)
     @Endpoint(
             id = "deleteMqttData",

@@ -11,6 +11,7 @@ import io.penstock.admin.backup.service.Installation.Region;
 import io.penstock.admin.backup.store.TooLargeException;
 import io.penstock.admin.backup.work.Workers;
 import io.penstock.admin.support.Json;
+import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.support.snapshot.SnapshotReceiver;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -141,7 +142,10 @@ public final class StreamBackup {
     private static List<JsonNode> list(Place place, Link link) throws IOException {
         Link.Listing listing = link.retrying(link::list);
         List<JsonNode> infos = new ArrayList<>(listing.infos());
-        for (String name : listing.silent()) {
+        // The nodes leave the MQTT streams out of their lists.
+        List<String> unlisted = new ArrayList<>(listing.silent());
+        unlisted.addAll(MqttStreams.NAMES);
+        for (String name : unlisted) {
             try {
                 if (!place.failed.containsKey(name)) {
                     link.retrying(() -> link.info(name)).ifPresent(infos::add);

@@ -22,12 +22,17 @@ import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.claims.OperatorClaims;
+import io.penstock.claims.Permissions;
 import io.penstock.claims.SigningKey;
 import io.penstock.claims.UserClaims;
 import io.penstock.claims.UserLimits;
+import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.support.tls.OutgoingTls;
 import io.penstock.testkit.Programs;
 import io.penstock.testkit.ServerProcess;
+import io.penstock.testkit.mqtt.Connect;
+import io.penstock.testkit.mqtt.MqttWireClient;
+import io.penstock.testkit.mqtt.Publish;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -60,6 +65,8 @@ class StreamsWireTest {
     private Link link;
     private Backup backup;
     private int refusals;
+    private final int mqttPort = ServerProcess.freePort();
+    private String devicePassword;
 
     /** A folder that takes no stream with more than 1,000 bytes. */
     private final class TestingSmallStore implements Store {
@@ -128,7 +135,12 @@ class StreamsWireTest {
         NKeyPair management = NKeyPair.generate(KeyType.ACCOUNT, RANDOM);
         NKeyPair user = NKeyPair.generate(KeyType.USER, RANDOM);
         String system = NKeyPair.generate(KeyType.ACCOUNT, RANDOM).publicKey();
-        String account = NKeyPair.generate(KeyType.ACCOUNT, RANDOM).publicKey();
+        NKeyPair accountKey = NKeyPair.generate(KeyType.ACCOUNT, RANDOM);
+        String account = accountKey.publicKey();
+        UserLimits bearer =
+                new UserLimits(Permissions.NONE, List.of(), List.of(), "", -1, -1, -1, true, false, List.of());
+        String device = NKeyPair.generate(KeyType.USER, RANDOM).publicKey();
+        devicePassword = JwtEncoder.encode(UserClaims.of(device, "d", account, bearer, List.of()), accountKey, 1);
         AccountClaims claims = AccountClaims.builder(account, "a")
                 .limits(AccountLimits.UNLIMITED.withJetStream(new JetStreamClaimLimits(-1, -1, -1, -1, 0, 0, 0, false)))
                 .signingKeys(List.of(new SigningKey(
@@ -136,11 +148,13 @@ class StreamsWireTest {
                 .build();
         server = ServerProcess.start(Programs.broker(), folder, """
                 jetstream { store_dir: "@STORE@" }
+                mqtt { listen: "127.0.0.1:%d", js_api_timeout: "30s" }
                 operator: "%s"
                 authorization { timeout: 30 }
                 resolver: MEMORY
                 resolver_preload { %s: "%s", %s: "%s" }
                 """.formatted(
+                mqttPort,
                 JwtEncoder.encode(
                         OperatorClaims.of(operator.publicKey(), "o", List.of(signer.publicKey()), system), operator, 1),
                 system,
@@ -176,6 +190,37 @@ class StreamsWireTest {
         streams.catchUp();
 
         assertThat(streams.copies()).extracting(Manifest.StreamCopy::name).containsExactly("FIRST");
+    }
+
+    @Test
+    void restoresMqttSessionsWithTheirQueuedAndRetainedMessages() throws IOException {
+        try (MqttWireClient absent = device("absent")) {
+            absent.subscribe("a", 1);
+            absent.disconnect();
+        }
+        try (MqttWireClient sender = device("sender")) {
+            sender.publish("a", "queued", 1);
+            sender.publish(Publish.of("b", "kept", 1).retained());
+        }
+        StreamBackup streams = copy();
+        streams.catchUp();
+        assertThat(streams.missing()).isEmpty();
+        for (String name : MqttStreams.NAMES) {
+            link.api("STREAM.DELETE." + name, Json.object());
+        }
+        StreamRestore restore = new StreamRestore(nodes, backup, streams.copies(), workers);
+        restore.restore(/* survivors= */ false);
+        assertThat(restore.failed()).isEmpty();
+        try (MqttWireClient back = device("absent")) {
+            assertThat(back.receive().toString()).startsWith("a=queued q1");
+            back.subscribe("b", 1);
+            assertThat(back.receive()).hasToString("b=kept q1 retained");
+        }
+    }
+
+    private MqttWireClient device(String clientId) {
+        return MqttWireClient.connect(
+                mqttPort, Connect.of(MqttWireClient.V3, clientId).persistent().login("d", devicePassword));
     }
 
     @Test

@@ -1,0 +1,184 @@
+package io.penstock.controlplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.controlplane.testing.ApiClient.Answer;
+import io.penstock.controlplane.testing.RealBrokerProfile;
+import io.penstock.controlplane.testing.RealClient;
+import io.penstock.controlplane.testing.Tenant;
+import io.quarkus.test.junit.QuarkusTest;
+import io.quarkus.test.junit.TestProfile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs the command lines that the API gives out, with Mosquitto's clients against a real node. */
+@Tag("e2e")
+@QuarkusTest
+@TestProfile(RealBrokerProfile.class)
+class RealMqttTest extends PlanTest {
+
+    private Tenant tenant;
+    private String mqtt;
+
+    @BeforeEach
+    void signUp() {
+        tenant = Tenant.signedUp(base, "mqtt");
+        mqtt = tenant.accountPath() + "/mqtt";
+    }
+
+    @Test
+    void aDeviceReachesOnlyItsTopicsUntilItIsDeleted() {
+        Answer device = device(tenant, "press", List.of("Köln/Press.7/#"), List.of("Köln/+/test"));
+        String publish = device.text("publish_command");
+        assertThat(device.text("mqtt_url"))
+                .isEqualTo(
+                        tenant.api().get(tenant.accountPath() + "/connect-info").text("mqtt_url"));
+        assertThat(run(publish + " -r")).isEmpty();
+        assertThat(run(device.text("subscribe_command") + " -C 1")).isEqualTo("Köln/Press.7/test hello");
+        assertThat(run(publish + " -t Köln/Press.7")).isEmpty();
+        assertThat(run(publish + " -t köln/press.7/test")).contains("Not authorized");
+        assertThat(run(device.text("subscribe_command").replace("Köln/+/test", "#") + " -E"))
+                .contains("denied");
+        assertThat(tenant.api()
+                        .get("/v1/users/" + device.text("device.id")
+                                + "/access?action=publish&subject=K%C3%B6ln.Press//7.a")
+                        .text("allowed"))
+                .isEqualTo("true");
+        RealClient.until(tenant.api(), mqtt, "dropped.0.reason", "publish_denied");
+
+        succeeded(tenant.api().delete(device.header("Location"), "If-Match", "*"));
+        await(() -> run(publish).contains("Connection"));
+    }
+
+    @Test
+    void anEmptyListAllowsNothingAndAWildcardNoSystemTopic() {
+        String publish = device(tenant, "writer", List.of("#"), List.of()).text("publish_command");
+        assertThat(run(publish)).isEmpty();
+        assertThat(run(publish + " -t '$JS/API/STREAM/DELETE/S'")).contains("Not authorized");
+        assertThat(run(publish.replace("mosquitto_pub", "mosquitto_sub").replace(" -m hello", " -E")))
+                .contains("denied");
+        String subscribe = device(tenant, "reader", List.of(), List.of("a")).text("subscribe_command");
+        assertThat(run(subscribe.replace("mosquitto_sub", "mosquitto_pub").replace(" -v", " -n")))
+                .contains("Not authorized");
+    }
+
+    @Test
+    void sessionsAndRetainedMessagesAreListedAndRemovedInTheirOwnAccount() {
+        Tenant other = Tenant.signedUp(base, "other");
+        for (Tenant owner : List.of(tenant, other)) {
+            Answer device = device(owner, "press", List.of("#"), List.of("a/#"));
+            for (String name : List.of("a", "a/ö.1", "ab")) {
+                run(device.text("subscribe_command") + " -c -E -i " + name);
+                assertThat(run(device.text("publish_command") + " -r -t " + name))
+                        .isEmpty();
+            }
+        }
+        RealClient.until(tenant.api(), mqtt, "sessions", "3");
+        assertThat(listed(tenant, "sessions?", "client_id")).containsExactlyInAnyOrder("a", "a/ö.1", "ab");
+        Answer session = RealClient.until(tenant.api(), mqtt + "/sessions?client_id=ab", "data.0.connected", "false");
+        assertThat(session.body().at("/data/0/subscriptions")).hasToString("[{\"filter\":\"a/#\",\"qos\":1}]");
+        assertThat(session.body().at("/data/0/expires_at").isTextual()).isTrue();
+        assertThat(listed(tenant, "retained?topic=a/%23&", "topic")).containsExactly("a", "a/ö.1");
+        assertThat(listed(tenant, "retained?topic=%2B&", "qos")).containsExactly("1", "1");
+        assertThat(tenant.api().delete(mqtt + "/retained?topic=%23").status()).isEqualTo(400);
+
+        for (String kind : List.of("/sessions?client_id=", "/retained?topic=")) {
+            succeeded(tenant.api().delete(mqtt + kind + "a/%C3%B6.1"));
+            assertThat(tenant.api().delete(mqtt + kind + "a/%C3%B6.1").status()).isEqualTo(404);
+        }
+        assertThat(listed(tenant, "sessions?", "client_id")).containsExactlyInAnyOrder("a", "ab");
+        assertThat(listed(tenant, "retained?", "topic")).containsExactly("a", "ab");
+        assertThat(listed(other, "sessions?", "client_id")).contains("a/ö.1");
+        assertThat(listed(other, "retained?", "topic")).contains("a/ö.1");
+    }
+
+    @Test
+    void aFullQueueGivesACountAndAFindingAndTheDataCanBeDeleted() {
+        assertThat(tenant.api().get(mqtt).text("started")).isEqualTo("false");
+        assertThat(listed(tenant, "sessions?", "client_id")).isEmpty();
+        assertThat(listed(tenant, "retained?", "topic")).isEmpty();
+        assertThat(succeeded(tenant.api().patch(mqtt, Map.of("queue_max_bytes", 1024)))
+                        .text("queue_max_bytes"))
+                .isEqualTo("1024");
+        Answer device = device(tenant, "press", List.of("a"), List.of("a"));
+        run(device.text("subscribe_command") + " -c -E -i absent");
+        assertThat(run(device.text("publish_command") + " --repeat 40")).isEmpty();
+        RealClient.until(tenant.api(), mqtt, "dropped.0.reason", "queue_full");
+        await(() -> {
+            tenant.api().post(tenant.accountPath() + "/advisor/actions/check", Map.of());
+            return tenant.api()
+                    .get(tenant.accountPath() + "/findings")
+                    .raw()
+                    .body()
+                    .contains("mqtt_messages_dropped");
+        });
+
+        String streams = tenant.accountPath() + "/streams";
+        assertThat(tenant.api().get(streams).body().path("data")).isEmpty();
+        assertThat(tenant.api().get(streams + "/$MQTT_queue/messages").status()).isEqualTo(404);
+        assertThat(tenant.api()
+                        .delete(streams + "/$MQTT_queue?permanent=true", "If-Match", "*")
+                        .status())
+                .isEqualTo(404);
+        assertThat(tenant.api().post(streams, Map.of("name", "$MQTT_queue")).status())
+                .isEqualTo(422);
+
+        assertThat(tenant.api()
+                        .patch(mqtt, Collections.singletonMap("queue_max_bytes", null))
+                        .text("queue_max_bytes"))
+                .isEqualTo("268435456");
+        succeeded(tenant.api().delete(mqtt, "If-Match", "*"));
+        assertThat(listed(tenant, "sessions?", "client_id")).isEmpty();
+        assertThat(run(device.text("publish_command") + " -r")).isEmpty();
+        assertThat(tenant.api().get(mqtt).text("retained_messages")).isEqualTo("1");
+    }
+
+    private static Answer device(Tenant owner, String name, List<String> publish, List<String> subscribe) {
+        return succeeded(owner.api()
+                .post(
+                        owner.accountPath() + "/mqtt/devices",
+                        Map.of("name", name, "publish", publish, "subscribe", subscribe),
+                        "Idempotency-Key",
+                        name));
+    }
+
+    private static List<String> listed(Tenant owner, String query, String field) {
+        String path = owner.accountPath() + "/mqtt/" + query + "page[size]=2";
+        List<String> values = new ArrayList<>();
+        for (String after = ""; after != null; ) {
+            Answer page = succeeded(owner.api().get(path + after));
+            page.body().path("data").forEach(row -> values.add(row.path(field).asText()));
+            after = page.body().at("/page/next").isNull() ? null : "&page[after]=" + page.text("page.next");
+        }
+        return values;
+    }
+
+    /** Returns the output. The line goes through standard input, which keeps it UTF-8 in any locale. */
+    private static String run(String line) {
+        try {
+            Process shell = new ProcessBuilder("sh").redirectErrorStream(true).start();
+            try {
+                shell.outputWriter(StandardCharsets.UTF_8)
+                        .append("exec ")
+                        .append(line)
+                        .close();
+                assertThat(shell.waitFor(60, TimeUnit.SECONDS))
+                        .as("ended: " + line)
+                        .isTrue();
+                return new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+            } finally {
+                shell.destroyForcibly();
+            }
+        } catch (IOException | InterruptedException failed) {
+            throw new AssertionError(failed);
+        }
+    }
+}
