@@ -130,7 +130,7 @@ public class NatsBroker implements Broker {
         Map<String, List<String>> values = new LinkedHashMap<>();
         headers.forEach((name, value) -> values.put(name, List.of(value)));
         Headers sent = new Utf8Headers(values);
-        long size = payload.length + (sent.isEmpty() ? 0L : sent.serializedLength());
+        long size = size(sent, payload);
         if (SET_SCHEMAS.matcher(subject).matches() && size > withConnection(accountId, Connection::getMaxPayload)) {
             return sendLargeBundle(accountId, subject, sent, payload);
         }
@@ -202,13 +202,21 @@ public class NatsBroker implements Broker {
         long limit = payloadLimit(shared);
         if (size > limit) {
             shared.close();
-            throw ProblemException.of(
-                            ErrorCode.BROKER_REJECTED,
-                            "This needs a message of " + size + " bytes; the broker takes at most " + limit
-                                    + " on this account. See its limit payload_bytes.")
-                    .param("limit", limit);
+            throw tooLarge(size, limit);
         }
         return shared;
+    }
+
+    private static ProblemException tooLarge(long size, long limit) {
+        return ProblemException.of(
+                        ErrorCode.BROKER_REJECTED,
+                        "This needs a message of " + size + " bytes; the broker takes at most " + limit
+                                + " on this account. See its limit payload_bytes.")
+                .param("limit", limit);
+    }
+
+    private static long size(Headers headers, byte[] payload) {
+        return payload.length + (headers == null || headers.isEmpty() ? 0L : headers.serializedLength());
     }
 
     private static long payloadLimit(SharedConnection shared) {
@@ -218,6 +226,17 @@ public class NatsBroker implements Broker {
 
     /** Empty when nobody listens on the subject. */
     static Optional<Reply> ask(Connection connection, String subject, Headers sent, byte[] payload) {
+        try {
+            return exchange(connection, subject, sent, payload);
+        } catch (ProblemException failure) {
+            // The account's limit arrives in an asynchronous INFO, possibly after the caller's check.
+            long limit = connection.getMaxPayload();
+            long size = size(sent, payload);
+            throw limit > 0 && size > limit ? tooLarge(size, limit) : failure;
+        }
+    }
+
+    private static Optional<Reply> exchange(Connection connection, String subject, Headers sent, byte[] payload) {
         try {
             Message answer = connection.request(subject, sent, payload).get(ANSWER.toMillis(), TimeUnit.MILLISECONDS);
             if (answer.isStatusMessage() && answer.getStatus().getCode() == 503) {
