@@ -27,7 +27,7 @@ import java.util.concurrent.locks.LockSupport;
 class ConnectionTests {
     static final int MAX_PER_MINUTE = 6;
 
-    private static final Duration MAX_WAIT = Heartbeat.INTERVAL.multipliedBy(2).plus(TestRequest.MAX_DURATION);
+    static final Duration MAX_WAIT = Heartbeat.INTERVAL.multipliedBy(2).plus(TestRequest.MAX_DURATION);
     private static final Duration POLL = Duration.ofMillis(250);
 
     private final AccountAccess access;

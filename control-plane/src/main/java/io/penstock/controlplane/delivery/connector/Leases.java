@@ -20,6 +20,7 @@ class Leases {
     private static final int MAX_WAITING_CONSIDERED = 5_000;
     private static final int MAX_TESTS_PER_HEARTBEAT = 8;
     private static final String LEASE_BEGAN = "now() - interval '" + Heartbeat.LEASE.toSeconds() + " seconds'";
+    private static final String TEST_BEGAN = "now() - interval '" + ConnectionTests.MAX_WAIT.toSeconds() + " seconds'";
 
     /** A worker that was not seen since then has missed two heartbeats. */
     private static final String RECENTLY = "now() - interval '" + 3 * Heartbeat.INTERVAL.toSeconds() + " seconds'";
@@ -124,7 +125,7 @@ class Leases {
                 update connector_test t set worker = ?4 from (select * from oldest where worker is null order by number limit %d) due
                 where t.connector_id = due.id and t.number = due.number
                 returning t.account_id, due.id, t.number, due.secrets, due.definition
-                """.formatted(LEASE_BEGAN, IN_REGION, MAX_TESTS_PER_HEARTBEAT),
+                """.formatted(TEST_BEGAN, IN_REGION, MAX_TESTS_PER_HEARTBEAT),
                 row -> lease(row, worker, /* test= */ true),
                 inRegion(region, worker));
     }
