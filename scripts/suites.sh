@@ -26,7 +26,7 @@ Usage: ./penstock test [SUITE ...]      without a name: the gate, as in CI; A+B+
             root and network namespaces
   upgrade   three nodes of the last release are upgraded one by one under load; needs the same, and the git history
 
-The gate runs a fifth of the largest sets of generated cases; a suite that is named runs all of them.
+The gate runs a fifth of the largest sets of cases, and not the wire tests tagged "long". A suite that is named runs everything.
 A test that lacks a tool or a right is named and left out; with CI=true it fails the run.
 
 Longer, on request:
@@ -43,7 +43,11 @@ EOF
 # What it has built serves the other suites: building again would replace jars under those that run beside it.
 suite_quick() { build_console; mvn_run --fail-at-end -T 2 install; all_built; }
 
-suite_provider() { provider_gates; GOFLAGS="${GOFLAGS:-} -short" provider_unit; }
+# At a lower priority, it uses the core that the end of the Java build leaves free.
+suite_provider() {
+  renice -n 5 -p "$(exec sh -c 'echo "$PPID"')" >/dev/null || true
+  provider_gates; provider_unit
+}
 
 # What the provider's sources have to pass.
 provider_gates() {
@@ -69,10 +73,11 @@ provider_docs() {
 }
 
 # For suites that start many nodes which live for seconds: the optimising compiler would take more time than it gives
-# back, and so would most inlining. The journeys, long chaos and benchmarks run nodes as they are shipped.
+# back, and so would most inlining. Long chaos and benchmarks run nodes as they are shipped.
 short_lived_nodes() {
   export PENSTOCK_BROKER=${PENSTOCK_BROKER:-$SERVER_DIST/nats-server}
   export PENSTOCK_JAVA_OPTS="-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=10 ${PENSTOCK_JAVA_OPTS:-}"
+  export PENSTOCK_CONNECTORS_RUNNER_JAVA_OPTS=${PENSTOCK_CONNECTORS_RUNNER_JAVA_OPTS:--XX:TieredStopAtLevel=1}
 }
 
 # Trades memory for processor time in Maven, the tests, the services and Keycloak. Our own classes are still verified.
@@ -91,7 +96,7 @@ suite_acceptance() {
   on_a_stack 1 acceptance_newest
 }
 
-acceptance_newest() { acceptance "$TERRAFORM" -skip 'TestAccFiveHundredStreams|TestAccThreeNodes|TestAccKilledControlPlane'; }
+acceptance_newest() { acceptance "$TERRAFORM" ${GATE:+-short} -skip 'TestAccFiveHundredStreams|TestAccThreeNodes|TestAccKilledControlPlane'; }
 
 suite_terraform() {
   provider_gates; install_terraform; install_old_terraform; install_go_tools; provider_docs
@@ -130,7 +135,7 @@ acceptance() {
 # They wait for processes most of the time: two classes at a time.
 suite_wire() {
   short_lived_nodes; install_go_tools; need_installed
-  mvn_run --fail-at-end -Dquick -DforkCount=2 -Dtest.included.tags=wire -Dtest.excluded.tags=faults surefire:test
+  mvn_run --fail-at-end -Dquick -DforkCount=2 -Dtest.included.tags=wire -Dtest.excluded.tags="faults${GATE:+,long}" surefire:test
 }
 
 # Runs fewer cycles than the tests' defaults to keep the gate short; each run has a new random seed.
@@ -174,7 +179,7 @@ has_networks() {
 suite_console() { build_console; (cd "$ROOT/web-console" && npm test && npx playwright test --project=journeys); }
 
 suite_services() {
-  build_all
+  build_all; short_lived_nodes
   mvn_run -Dquick -pl control-plane -Dtest.included.tags=e2e -Dtest.excluded.tags= dependency:copy@keycloak surefire:test
   mvn_run -Dquick -pl billing,local-stack -Dtest.included.tags=e2e -Dtest.excluded.tags= surefire:test
 }
@@ -186,6 +191,7 @@ suite_connectors() {
 
 suite_e2e() {
   install_go_tools; install_browser; install_clients; build_all
+  [ -z "$GATE" ] || short_lived_nodes
   (cd "$ROOT/tests/e2e" && npm test)
 }
 
@@ -306,13 +312,15 @@ run_suite() {
 
 run_suites() {
   local suite
-  FAILED= TOOK=
+  FAILED= TOOK= GATE=
   case ${1:-} in -h | --help) suite_help; return 0 ;; esac
-  # The first group needs no Java build and uses the core that the build often leaves free. Long suites come first.
+  # The first group needs no Java build and uses the core that the build often leaves free.
+  # Wire starts when the browser suites end: its dozens of busy threads make their requests time out.
   # Chaos and upgrade run alone: they add network interfaces, which makes a browser drop its requests.
   if [ $# -eq 0 ]; then
-    set -- quick+lint+provider+console e2e+wire+services+acceptance+recovery+connectors+faults chaos upgrade
-    export MAVEN_ARGS="-Dpenstock.sample=5 ${MAVEN_ARGS:-}"
+    set -- quick+lint+console+provider e2e+services+recovery+acceptance+wire+connectors+faults chaos upgrade
+    GATE=true
+    export MAVEN_ARGS="-Dtest.sample=5 ${MAVEN_ARGS:-}"
   fi
   for suite in ${*//+/ }; do
     case " $SUITES " in *" ${suite/#deploy:*/deploy} "*) ;; *) say "penstock: there is no suite \"$suite\""; suite_help >&2; exit 2 ;; esac

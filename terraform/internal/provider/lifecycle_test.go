@@ -18,7 +18,6 @@ import (
 var userKey = cases.UserKey
 
 // Every kind is made, read with an empty plan, changed in place, imported with all its values, and destroyed.
-// A short run leaves the change to TestAccKinds, which makes it on the real stack.
 func TestLifecycle(t *testing.T) {
 	for _, each := range cases.Kinds {
 		t.Run(each.Name, func(t *testing.T) {
@@ -34,7 +33,7 @@ func TestLifecycle(t *testing.T) {
 			}, {
 				ResourceName: address, ImportState: true, ImportStateVerify: true, ImportStateVerifyIgnore: each.Ignore,
 			}}
-			if each.Second != "" && !testing.Short() {
+			if each.Second != "" {
 				steps = append(steps, resource.TestStep{
 					Config: f.with("%s", cases.With(cases.Base+each.Second, "x")),
 					ConfigPlanChecks: resource.ConfigPlanChecks{

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 /** Variants of a valid call in which one field, query parameter or path segment has a value that is easily mishandled. */
 public final class OddInputs {
     private static final JsonNode DOCUMENT = new Contract().document();
-    private static final int SAMPLE = Integer.getInteger("penstock.sample", 1);
+    private static final int SAMPLE = Integer.getInteger("test.sample", 1);
     private static final String NUL = "a\0b";
     /** Random, so that PostgreSQL cannot compress it into an index entry. */
     private static final String LONG = new BigInteger(20_000, new Random(1)).toString(36);

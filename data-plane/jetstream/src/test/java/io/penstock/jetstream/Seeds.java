@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <ul>
  *   <li>{@code penstock.seed}: this one alone
  *   <li>{@code penstock.seeds}: so many instead of the usual number
- *   <li>{@code penstock.sample}: divides the usual number
+ *   <li>{@code test.sample}: divides the usual number
  *   <li>{@code penstock.seeds.from}: the first of them, default 1
  *   <li>{@code penstock.seeds.threads}: how many at a time, default one a processor, at most two
  * </ul>
@@ -52,7 +52,7 @@ public final class Seeds {
     }
 
     private static int sampled(int usual) {
-        return Math.min(usual, Math.max(MIN_SAMPLE, usual / Integer.getInteger("penstock.sample", 1)));
+        return Math.min(usual, Math.max(MIN_SAMPLE, usual / Integer.getInteger("test.sample", 1)));
     }
 
     /** Plays a simulation with the seeds that are wanted; {@code usual} is how many in every build. */

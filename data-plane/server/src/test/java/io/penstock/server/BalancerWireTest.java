@@ -31,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Real processes under writes: three nodes grow to six and rest, then one is lost for good. No operator acts. */
 @Tag("wire")
+@Tag("long")
 class BalancerWireTest {
     private static final int REPLICATED = 12;
     private static final int SINGLE = 24;

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A follower of three node processes returns after missing writes. The tests count bytes and snapshots, not time. */
 @Tag("wire")
+@Tag("long")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class CatchUpWireTest {
     private static final long MIB = 1 << 20;

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What operators do to clusters of whole processes: secure them, lose, evacuate, remove and replace nodes, grow. */
 @Tag("wire")
+@Tag("long")
 class ClusterOperationsWireTest {
     private static final int NOT_A_MEMBER = 10044;
     private static final Pattern PEER_PORT = Pattern.compile("Listening for peer connections on [^ ]*:(\\d+)");

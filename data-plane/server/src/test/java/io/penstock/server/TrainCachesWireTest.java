@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The distribution's script that makes a start-up cache which the build left out. */
 @Tag("wire")
+@Tag("long")
 class TrainCachesWireTest {
     private static final Path BUILT = Path.of("target", "dist").toAbsolutePath();
 

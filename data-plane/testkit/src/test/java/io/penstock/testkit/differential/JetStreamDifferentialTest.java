@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class JetStreamDifferentialTest {
     private static final long FIRST = Long.getLong("differential.first", 1);
     private static final int COUNT =
-            Integer.getInteger("differential.count", 300 / Integer.getInteger("penstock.sample", 1));
+            Integer.getInteger("differential.count", 300 / Integer.getInteger("test.sample", 1));
     private static final int MOST_REPORTED = Integer.getInteger("differential.reported", 3);
 
     /** Only a sequence that fails waits this long. */
