@@ -43,8 +43,8 @@ abstract class MqttTenantCases extends MqttCases {
         MqttWireClient own = subscriber(id("twin").persistent().will(Publish.of("twin/will", "a", 1)), "twin/a", 2);
         MqttWireClient member = subscriber("$share/g/twin/+", 1);
         own.publish(Publish.of("twin/a", "a", 2).retained());
-        Subscription everything = listen(nats(node, "other"), ">");
         MqttWireClient other = subscriber(id("twin").persistent().login("other", "p"), "#", 2);
+        Subscription everything = listen(nats(node, "other"), ">");
         MqttWireClient otherMember = subscriber(anyId().login("other", "p"), "$share/g/twin/+", 1);
         assertThat(other.connack().sessionPresent()).isFalse();
 
