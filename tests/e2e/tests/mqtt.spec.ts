@@ -35,7 +35,7 @@ test('a device made in the console publishes, gets a command sent while it was o
   expect(await shell(`${subscribe} -C 1`)).toBe('commands/Press-7/stop now\n');
 
   await page.getByRole('tab', { name: 'Queue' }).click();
-  await expect(page.getByRole('table')).toContainText(/permission/i);
+  await expect(page.getByRole('table')).toContainText('publish_denied');
   await page.getByRole('tab', { name: 'Sessions' }).click();
   await expect(page.getByRole('row', { name: /press-7/ })).toContainText('Offline');
   expect(await seriousFindings(page)).toEqual([]);

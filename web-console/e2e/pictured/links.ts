@@ -1,6 +1,8 @@
 import { CONNECTION, SITE } from '../../testing/responses/links';
 import { A, opens, type Shot } from './shot';
 
+const tableShown: NonNullable<Shot['act']> = (page) => page.getByRole('tabpanel').locator('caption').waitFor();
+
 /** Connections, edge sites and MQTT. */
 export const LINKS: readonly Shot[] = [
   { name: 'connections', path: `${A}/connections` },
@@ -11,7 +13,7 @@ export const LINKS: readonly Shot[] = [
   { name: 'edge-sites', path: `${A}/edge-sites` },
   { name: 'edge-site-add', path: `${A}/edge-sites`, state: 'fresh', act: opens('Add edge site') },
   { name: 'edge-site', path: `${A}/edge-sites/${SITE}` },
-  { name: 'mqtt', path: `${A}/mqtt` },
+  { name: 'mqtt', path: `${A}/mqtt`, act: tableShown },
   { name: 'mqtt-add', path: `${A}/mqtt`, state: 'fresh', act: opens('Add device') },
   {
     name: 'mqtt-password',
@@ -23,7 +25,7 @@ export const LINKS: readonly Shot[] = [
       await page.getByText('I have stored it').first().waitFor();
     },
   },
-  { name: 'mqtt-sessions', path: `${A}/mqtt?tab=sessions` },
-  { name: 'mqtt-retained', path: `${A}/mqtt?tab=retained` },
-  { name: 'mqtt-queue', path: `${A}/mqtt?tab=queue` },
+  { name: 'mqtt-sessions', path: `${A}/mqtt?tab=sessions`, act: tableShown },
+  { name: 'mqtt-retained', path: `${A}/mqtt?tab=retained`, act: tableShown },
+  { name: 'mqtt-queue', path: `${A}/mqtt?tab=queue`, act: tableShown },
 ];
