@@ -5,6 +5,7 @@ import io.penstock.broker.leaf.LinkRules;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.permission.ResponsePermission;
 import io.penstock.protocol.SubjectHash;
+import io.penstock.protocol.mqtt.MqttTopics;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -23,7 +24,7 @@ public final class PublishGuard {
     private static final int REPLY_BYTES = 112;
 
     private final Permissions permissions;
-    private final Predicate<String> deniedInDomain;
+    private final Predicate<String> deniedIndirectly;
     private final SubscriptionMemory memory;
     private final byte[][] subjects = new byte[CACHED][];
     private final boolean[] answers = new boolean[CACHED];
@@ -43,13 +44,16 @@ public final class PublishGuard {
     }
 
     /**
-     * @param ofUser whose denials also hold for the subjects behind the API of this server's JetStream domain
+     * @param ofUser whose denials also hold for the subjects behind {@code $MQTT.send.} and behind the API of this
+     *     server's JetStream domain
      * @param domain null for none
      */
     public PublishGuard(Permissions permissions, Permissions ofUser, String domain, SubscriptionMemory memory) {
         PublishRights denials =
                 new PublishRights(false, List.of(), ofUser.publish().deny());
-        this.deniedInDomain = subject -> domain != null && !denials.allows(LinkRules.withoutDomain(subject, domain));
+        this.deniedIndirectly = subject -> subject.startsWith(MqttTopics.SEND_PREFIX)
+                ? !denials.allows(subject.substring(MqttTopics.SEND_PREFIX.length()))
+                : domain != null && !denials.allows(LinkRules.withoutDomain(subject, domain));
         this.memory = memory;
         this.permissions = permissions;
     }
@@ -60,7 +64,7 @@ public final class PublishGuard {
         if (cached == null || !Arrays.equals(cached, 0, cached.length, bytes, offset, offset + length)) {
             cached = Arrays.copyOfRange(bytes, offset, offset + length);
             String subject = new String(cached, StandardCharsets.ISO_8859_1);
-            answers[slot] = permissions.canPublish(subject) && !deniedInDomain.test(subject);
+            answers[slot] = permissions.canPublish(subject) && !deniedIndirectly.test(subject);
             subjects[slot] = length <= LONGEST_CACHED ? cached : null;
         }
         return answers[slot] || (!replies.isEmpty() && takeReply(cached, now));

@@ -10,6 +10,7 @@ import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.permission.SubjectPermission;
 import io.penstock.protocol.SubjectMappings;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.mqtt.MqttTopics;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -92,7 +93,9 @@ final class AccessCheck {
             return verdict(Reason.RESTRICTED).put("detail", restriction.describe());
         }
         Permissions permissions = rules.permissions();
-        String acted = domain == null ? subject : LinkRules.withoutDomain(subject, domain);
+        String acted = subject.startsWith(MqttTopics.SEND_PREFIX)
+                ? subject.substring(MqttTopics.SEND_PREFIX.length())
+                : domain == null ? subject : LinkRules.withoutDomain(subject, domain);
         Optional<String> denial = first(
                 permissions.publish().deny(),
                 entry -> Subjects.isSubset(subject, entry) || Subjects.isSubset(acted, entry));

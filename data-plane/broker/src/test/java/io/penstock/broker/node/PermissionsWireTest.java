@@ -28,6 +28,16 @@ class PermissionsWireTest {
     }
 
     @Test
+    void aDenialAlsoHoldsBehindTheMqttSendPrefix() throws Exception {
+        SubjectPermission allButValves = new SubjectPermission(List.of(">"), List.of("valve.>"));
+        try (TestingServer server = start(of(allButValves, allButValves));
+                RawClient client = server.connect("\"user\":\"u\"")) {
+            assertThat(client.exchange("PUB $MQTT.send.lamp.1 0\r\n\r\nPUB $MQTT.send.valve.1 0\r\n\r\n"))
+                    .isEqualTo("-ERR 'Permissions Violation for Publish to \"$MQTT.send.valve.1\"'\r\n");
+        }
+    }
+
+    @Test
     void tellsWhatIsDenied() throws Exception {
         Permissions permissions = of(
                 new SubjectPermission(List.of("ok.>"), List.of("ok.not")),

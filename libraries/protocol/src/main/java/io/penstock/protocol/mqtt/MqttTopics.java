@@ -10,6 +10,9 @@ import java.nio.charset.StandardCharsets;
 public final class MqttTopics {
     public static final int MAX_TOPIC_BYTES = 1024;
 
+    /** A NATS client puts this before a subject to publish on it at QoS 1. */
+    public static final String SEND_PREFIX = "$MQTT.send.";
+
     private MqttTopics() {}
 
     /** @throws InvalidTopicException if the topic has wildcards or maps to no subject */

@@ -24,7 +24,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Publishes at QoS 1 what NATS clients send to {@code $MQTT.send.<subject>}, and answers as a stream does. */
 final class Sends {
-    private static final String PREFIX = "$MQTT.send.";
+    private static final String PREFIX = MqttTopics.SEND_PREFIX;
     private static final String MESSAGE_ID = "Nats-Msg-Id";
     private static final long COUNT_INTERVAL_NANOS = 1_000_000_000L;
     /** The server routes the live copy with its own rights, so it must reach no API or inbox. */
