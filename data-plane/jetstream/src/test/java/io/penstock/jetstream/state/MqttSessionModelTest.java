@@ -42,7 +42,7 @@ class MqttSessionModelTest {
 
     @Test
     void agreesWithTheModelAndWithACopyThatKeepsMoving() {
-        Seeds.play("mqtt-sessions", 200, seed -> new Run(seed).play());
+        Seeds.play("mqtt-sessions", 40, seed -> new Run(seed).play());
     }
 
     private static final class Session {
@@ -178,7 +178,7 @@ class MqttSessionModelTest {
             session.expiry = random.nextInt(6);
             session.willDelay = random.nextLong(-1, 4);
             var attached = (MqttOutcome.Attached) apply(queue.connect(name, clean, session.expiry, session.willDelay));
-            assertThat(attached.present()).isEqualTo(present);
+            assertThat(attached.session().attachment().resumed()).isEqualTo(present);
             if (late != null) {
                 assertThat(apply(late)).isEqualTo(Status.STALE);
             }

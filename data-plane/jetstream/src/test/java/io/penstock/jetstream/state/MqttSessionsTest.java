@@ -20,15 +20,16 @@ class MqttSessionsTest {
     @Test
     void aRepeatedAttachChangesNothingAndCannotUndoATakeover() {
         MqttRecord.Attach first = queue.connect("c", false, 60, 0);
-        MqttRecord.Attach second = queue.connect("c", true, 60, 0);
         queue.apply(first);
+        queue.attach("c");
+        MqttRecord.Attach second = queue.connect("c", true, 60, 0);
         MqttOutcome taken = queue.apply(second);
         long hash = queue.machine.stateHash();
 
         assertThat(queue.apply(first)).isEqualTo(Status.STALE);
         assertThat(queue.apply(second))
                 .isEqualTo(taken)
-                .isEqualTo(new MqttOutcome.Attached(queue.table().session("c"), false, first.owner()));
+                .isEqualTo(new MqttOutcome.Attached(queue.table().session("c")));
         assertThat(queue.machine.stateHash()).isEqualTo(hash);
     }
 

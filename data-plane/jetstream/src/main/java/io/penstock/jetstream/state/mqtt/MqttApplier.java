@@ -79,16 +79,16 @@ public final class MqttApplier {
     private MqttOutcome attach(MqttRecord.Attach record) {
         MqttSessionState before = table.session(record.clientId());
         if (before != null && record.owner().equals(before.owner())) {
-            return attached(before);
+            return new MqttOutcome.Attached(before);
         }
-        if (before != null && record.owner().equals(before.attachment().displaced())) {
+        if (before != null && before.attachment().supersedes(record.owner())) {
             return Status.STALE;
         }
         if ((before == null && room(record.maxSessions()) == 0)
                 || (record.will().length > 0 && table.dueWills().size() >= MAX_DUE_WILLS)) {
             return Status.LIMIT;
         }
-        MqttOwner displaced = before == null ? null : before.owner();
+        MqttOwner previous = before == null ? null : before.attachment().lastOwner();
         if (before != null) {
             vacate(before, record.cleanStart());
         }
@@ -96,18 +96,18 @@ public final class MqttApplier {
         MqttAttachment attachment = new MqttAttachment(
                 table.nextId(),
                 record.owner(),
-                displaced,
+                previous,
                 kept != null,
                 now,
                 record.expirySeconds(),
                 record.will(),
                 record.willDelaySeconds());
         if (kept != null) {
-            return attached(table.attach(kept, attachment));
+            return new MqttOutcome.Attached(table.attach(kept, attachment));
         }
         MqttSessionState created = new MqttSessionState(attachment.epoch(), record.clientId(), false, attachment);
         table.add(created);
-        return attached(created);
+        return new MqttOutcome.Attached(created);
     }
 
     /** Makes way for a new connection. A will whose delay has not passed is left for that connection to replace. */
@@ -119,11 +119,6 @@ public final class MqttApplier {
         } else {
             applyDeadline(session);
         }
-    }
-
-    private static MqttOutcome attached(MqttSessionState session) {
-        return new MqttOutcome.Attached(
-                session, session.attachment().resumed(), session.attachment().displaced());
     }
 
     private int room(int maxSessions) {

@@ -7,7 +7,7 @@ import io.penstock.protocol.binary.ByteWriter;
  * A session's present or last connection.
  *
  * @param owner null once the connection has ended
- * @param displaced the connection that this one took over, or null
+ * @param previous the last connection that ended or was taken over, or null
  * @param resumed whether the connection found the session there
  * @param since when it began or ended, in nanoseconds since 1970
  * @param will empty when there is none, or it has become due
@@ -16,7 +16,7 @@ import io.penstock.protocol.binary.ByteWriter;
 public record MqttAttachment(
         long epoch,
         MqttOwner owner,
-        MqttOwner displaced,
+        MqttOwner previous,
         boolean resumed,
         long since,
         long expirySeconds,
@@ -33,11 +33,20 @@ public record MqttAttachment(
     }
 
     MqttAttachment ended(long now, long expiry) {
-        return new MqttAttachment(epoch, null, displaced, resumed, now, expiry, will, willDelaySeconds);
+        return new MqttAttachment(epoch, null, owner, resumed, now, expiry, will, willDelaySeconds);
+    }
+
+    MqttOwner lastOwner() {
+        return owner == null ? previous : owner;
+    }
+
+    /** Whether this connection, or a later one of its node, is known to have had the session. */
+    boolean supersedes(MqttOwner other) {
+        return other.isAtOrBefore(owner) || other.isAtOrBefore(previous);
     }
 
     MqttAttachment withoutWill() {
-        return new MqttAttachment(epoch, owner, displaced, resumed, since, expirySeconds, EMPTY, 0);
+        return new MqttAttachment(epoch, owner, previous, resumed, since, expirySeconds, EMPTY, 0);
     }
 
     /** When the session ends; {@link Long#MAX_VALUE} while it is connected or if it never does. */
@@ -56,7 +65,7 @@ public record MqttAttachment(
 
     void encode(ByteWriter out) {
         MqttOwner.encode(owner, out.varint(epoch));
-        MqttOwner.encode(displaced, out);
+        MqttOwner.encode(previous, out);
         out.bool(resumed).varint(since).varint(expirySeconds);
         out.block(will).varint(willDelaySeconds);
     }

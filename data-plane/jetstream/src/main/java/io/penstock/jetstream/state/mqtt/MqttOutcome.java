@@ -17,11 +17,7 @@ public sealed interface MqttOutcome {
     /** The queue did not take the message, and its packet id stays free. */
     record Refused(ApiError error) implements MqttOutcome {}
 
-    /**
-     * @param present whether an earlier session was resumed
-     * @param displaced the connection that was taken over, or null
-     */
-    record Attached(MqttSessionState session, boolean present, MqttOwner displaced) implements MqttOutcome {}
+    record Attached(MqttSessionState session) implements MqttOutcome {}
 
     /** @param session as it was last; its owner has to be closed */
     record Removed(MqttSessionState session) implements MqttOutcome {}
