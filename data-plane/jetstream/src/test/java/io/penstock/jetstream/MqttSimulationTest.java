@@ -164,7 +164,9 @@ class MqttSimulationTest {
                             .distinct()
                             .toList())
                     .isEqualTo(sender.published);
-            assertThat(reader.received).doesNotContain(sender.will());
+            assertThat(only(reader.received, sender.name + "-will-"))
+                    .doesNotHaveDuplicates()
+                    .doesNotContain(sender.will());
         }
 
         private static List<String> only(List<String> payloads, String prefix) {

@@ -7,6 +7,7 @@ import io.penstock.jetstream.state.mqtt.MqttApplier;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
 import io.penstock.jetstream.state.mqtt.MqttOutcome.Published;
 import io.penstock.jetstream.state.mqtt.MqttOutcome.Status;
+import io.penstock.jetstream.state.mqtt.MqttOwner;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
 import io.penstock.jetstream.state.mqtt.MqttSessionState;
 import io.penstock.jetstream.state.mqtt.MqttStep.Kind;
@@ -31,6 +32,18 @@ class MqttSessionsTest {
                 .isEqualTo(taken)
                 .isEqualTo(new MqttOutcome.Attached(queue.table().session("c")));
         assertThat(queue.machine.stateHash()).isEqualTo(hash);
+    }
+
+    @Test
+    void refusesARepeatedAttachAfterAnotherNodeHadTheSession() {
+        MqttRecord.Attach first = queue.connect("c", false, 60, 0);
+        queue.apply(first);
+        queue.apply(new MqttRecord.Attach("c", new MqttOwner("n2", 1), false, 60, TestingQueue.NONE, 0, 1));
+        MqttSessionState session = queue.table().session("c");
+        queue.apply(new MqttRecord.Detach(session.id(), session.epoch(), true, -1));
+        queue.move();
+
+        assertThat(queue.apply(first)).isEqualTo(Status.STALE);
     }
 
     @Test

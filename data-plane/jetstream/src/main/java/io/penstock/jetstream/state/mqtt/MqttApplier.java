@@ -88,7 +88,8 @@ public final class MqttApplier {
                 || (record.will().length > 0 && table.dueWills().size() >= MAX_DUE_WILLS)) {
             return Status.LIMIT;
         }
-        MqttOwner previous = before == null ? null : before.attachment().lastOwner();
+        List<MqttOwner> recent =
+                before == null ? List.of(record.owner()) : before.attachment().recentWith(record.owner());
         if (before != null) {
             vacate(before, record.cleanStart());
         }
@@ -96,7 +97,7 @@ public final class MqttApplier {
         MqttAttachment attachment = new MqttAttachment(
                 table.nextId(),
                 record.owner(),
-                previous,
+                recent,
                 kept != null,
                 now,
                 record.expirySeconds(),

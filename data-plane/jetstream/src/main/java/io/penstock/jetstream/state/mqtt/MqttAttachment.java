@@ -2,12 +2,14 @@ package io.penstock.jetstream.state.mqtt;
 
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * A session's present or last connection.
  *
  * @param owner null once the connection has ended
- * @param previous the last connection that ended or was taken over, or null
+ * @param recent the latest connection of each node that had the session, newest first
  * @param resumed whether the connection found the session there
  * @param since when it began or ended, in nanoseconds since 1970
  * @param will empty when there is none, or it has become due
@@ -16,37 +18,43 @@ import io.penstock.protocol.binary.ByteWriter;
 public record MqttAttachment(
         long epoch,
         MqttOwner owner,
-        MqttOwner previous,
+        List<MqttOwner> recent,
         boolean resumed,
         long since,
         long expirySeconds,
         byte[] will,
         long willDelaySeconds) {
     private static final byte[] EMPTY = {};
+    private static final int MAX_RECENT_NODES = 4;
 
     /** The largest interval of MQTT 5, which means for ever. */
     private static final long ENDLESS_SECONDS = 0xFFFF_FFFFL;
 
     /** A shared group has no connection and never expires. */
     static MqttAttachment ofGroup(long epoch, long now) {
-        return new MqttAttachment(epoch, null, null, false, now, ENDLESS_SECONDS, EMPTY, 0);
+        return new MqttAttachment(epoch, null, List.of(), false, now, ENDLESS_SECONDS, EMPTY, 0);
     }
 
     MqttAttachment ended(long now, long expiry) {
-        return new MqttAttachment(epoch, null, owner, resumed, now, expiry, will, willDelaySeconds);
+        return new MqttAttachment(epoch, null, recent, resumed, now, expiry, will, willDelaySeconds);
     }
 
-    MqttOwner lastOwner() {
-        return owner == null ? previous : owner;
+    List<MqttOwner> recentWith(MqttOwner next) {
+        List<MqttOwner> owners = new ArrayList<>(List.of(next));
+        recent.stream()
+                .filter(each -> !each.node().equals(next.node()))
+                .limit(MAX_RECENT_NODES - 1)
+                .forEach(owners::add);
+        return List.copyOf(owners);
     }
 
     /** Whether this connection, or a later one of its node, is known to have had the session. */
     boolean supersedes(MqttOwner other) {
-        return other.isAtOrBefore(owner) || other.isAtOrBefore(previous);
+        return recent.stream().anyMatch(other::isAtOrBefore);
     }
 
     MqttAttachment withoutWill() {
-        return new MqttAttachment(epoch, owner, previous, resumed, since, expirySeconds, EMPTY, 0);
+        return new MqttAttachment(epoch, owner, recent, resumed, since, expirySeconds, EMPTY, 0);
     }
 
     /** When the session ends; {@link Long#MAX_VALUE} while it is connected or if it never does. */
@@ -64,8 +72,11 @@ public record MqttAttachment(
     }
 
     void encode(ByteWriter out) {
-        MqttOwner.encode(owner, out.varint(epoch));
-        MqttOwner.encode(previous, out);
+        out.varint(epoch).bool(owner != null);
+        if (owner != null) {
+            owner.encode(out);
+        }
+        Lists.encode(out, recent, each -> each.encode(out));
         out.bool(resumed).varint(since).varint(expirySeconds);
         out.block(will).varint(willDelaySeconds);
     }
@@ -73,8 +84,8 @@ public record MqttAttachment(
     static MqttAttachment decode(ByteReader in) {
         return new MqttAttachment(
                 in.varint(),
-                MqttOwner.decode(in),
-                MqttOwner.decode(in),
+                in.bool() ? MqttOwner.decode(in) : null,
+                Lists.decode(in, MqttOwner::decode),
                 in.bool(),
                 in.varint(),
                 in.varint(),

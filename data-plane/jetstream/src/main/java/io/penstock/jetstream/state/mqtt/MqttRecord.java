@@ -59,7 +59,7 @@ public sealed interface MqttRecord {
         @Override
         public void encode(ByteWriter out) {
             out.u8(1).text(clientId);
-            MqttOwner.encode(owner, out);
+            owner.encode(out);
             out.bool(cleanStart)
                     .varint(expirySeconds)
                     .block(will)

@@ -18,7 +18,8 @@ public final class MqttSessionState {
     private static final int FIXED_BYTES = 700;
     private static final int PATTERN_BYTES = 500;
     private static final int ROW_BYTES = 48;
-    private static final int ENCODED_FIXED_BYTES = 160;
+    private static final int ENCODED_FIXED_BYTES = 112;
+    private static final int ENCODED_OWNER_BYTES = 64;
     private static final int ENCODED_ROW_BYTES = 16;
 
     private static final int FLIGHT_WIDTH = 3;
@@ -237,6 +238,7 @@ public final class MqttSessionState {
 
     long encodedBytes() {
         return rows() * ENCODED_ROW_BYTES
+                + (long) attachment.recent().size() * ENCODED_OWNER_BYTES
                 + ENCODED_FIXED_BYTES
                 + name.length()
                 + attachment.will().length
