@@ -80,6 +80,17 @@ abstract class MqttTenantCases extends MqttCases {
     }
 
     @Test
+    void aDelayedReplayLeavesOutWhatWasPublishedAfterSuback() {
+        MqttWireClient publisher = connect();
+        publishAll(publisher, 3, i -> Publish.of("backlog/" + i, "m", 1).retained());
+        // The first replay waits for acknowledgements, and the others wait behind it.
+        MqttWireClient client = subscriber(anyId().with(Property.RECEIVE_MAXIMUM, 1), "backlog/+", 1);
+        subscribed(subscribed(client, "newer", 0), "backlog/0", 0);
+        publisher.publish(Publish.of("newer", "m", 1).retained());
+        assertThat(receive(client, 5)).contains("newer=m q0").endsWith("backlog/0=m q0 retained");
+    }
+
+    @Test
     void namesRefusalsForMissingPermissions() {
         MqttWireClient limited = connect(anyId().login("limited", "p"));
         assertThat(limited.publish("own/secret", "m", 1)).isEqualTo(0x87);

@@ -28,12 +28,13 @@ final class RetainedReplay {
         final TopicSubscription subscription;
         final TopicFilter filter;
         final String pattern;
-        RetainedPage.Cursor cursor = RetainedPage.Cursor.START;
+        RetainedPage.Cursor cursor;
 
-        Scan(TopicSubscription subscription, TopicFilter filter, String pattern) {
+        Scan(TopicSubscription subscription, TopicFilter filter, String pattern, RetainedPage.Cursor cursor) {
             this.subscription = subscription;
             this.filter = filter;
             this.pattern = pattern;
+            this.cursor = cursor;
         }
     }
 
@@ -55,10 +56,32 @@ final class RetainedReplay {
         this.onPage = onPage;
     }
 
-    void start(TopicSubscription subscription) {
+    /**
+     * Fixes which messages these subscriptions replay, then runs {@code started}. A message that is published after that
+     * arrives only through its subscription.
+     */
+    void start(List<TopicSubscription> subscriptions, Runnable started) {
+        if (subscriptions.isEmpty()) {
+            started.run();
+            return;
+        }
+        client.session()
+                .readRetained(">", RetainedPage.Cursor.BOUNDS, client.events().callback(result -> {
+                    // If the store is unavailable, the first page sets the bound instead.
+                    RetainedPage.Cursor from = result instanceof Result.Done<RetainedPage> done
+                            ? done.value().next()
+                            : RetainedPage.Cursor.START;
+                    if (from.upTo() > 0) {
+                        subscriptions.forEach(subscription -> start(subscription, from));
+                    }
+                    started.run();
+                }));
+    }
+
+    private void start(TopicSubscription subscription, RetainedPage.Cursor from) {
         cancel(subscription.filter());
         TopicFilter filter = TopicFilter.parse(subscription.filter());
-        filter.patterns().forEach(pattern -> scans.add(new Scan(subscription, filter, pattern)));
+        filter.patterns().forEach(pattern -> scans.add(new Scan(subscription, filter, pattern, from)));
         readIfDue();
     }
 

@@ -83,13 +83,7 @@ final class SubscriptionRequests {
                 problems.add(refusal.text());
             }
         }
-        Consumer<Result<Void>> stored = result -> {
-            if (result instanceof Result.Failed<Void> failed) {
-                takeBack(granted, codes, Refusal.of(failed));
-                problems.add(failed.reason());
-            } else {
-                granted.stream().filter(Granted::replays).forEach(one -> replay.start(one.subscription));
-            }
+        Runnable answer = () -> {
             client.connection()
                     .send(client.codec()
                             .suback(
@@ -97,6 +91,20 @@ final class SubscriptionRequests {
                                     codes,
                                     problems.isEmpty() ? null : problems.getFirst()));
             done.run();
+        };
+        Consumer<Result<Void>> stored = result -> {
+            if (result instanceof Result.Failed<Void> failed) {
+                takeBack(granted, codes, Refusal.of(failed));
+                problems.add(failed.reason());
+                answer.run();
+            } else {
+                replay.start(
+                        granted.stream()
+                                .filter(Granted::replays)
+                                .map(Granted::subscription)
+                                .toList(),
+                        answer);
+            }
         };
         if (granted.isEmpty()) {
             stored.accept(Result.OK);

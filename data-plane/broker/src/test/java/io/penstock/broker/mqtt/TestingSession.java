@@ -76,7 +76,11 @@ final class TestingSession implements MqttSession {
 
     @Override
     public void readRetained(String pattern, RetainedPage.Cursor from, Consumer<Result<RetainedPage>> done) {
-        note("read " + pattern + " after " + from.after(), done);
+        if (from.equals(RetainedPage.Cursor.BOUNDS)) {
+            done.accept(new Result.Done<>(new RetainedPage(List.of(), RetainedPage.Cursor.START)));
+        } else {
+            note("read " + pattern + " after " + from.after(), done);
+        }
     }
 
     @Override

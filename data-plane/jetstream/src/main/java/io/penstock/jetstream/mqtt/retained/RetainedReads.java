@@ -5,6 +5,7 @@ import io.penstock.jetstream.mqtt.link.Peer;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.storage.StorageException;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +33,11 @@ final class RetainedReads {
     }
 
     void add(Read read) {
+        if (peer.isOpen() && read.from().equals(RetainedPage.Cursor.BOUNDS)) {
+            long last = stream.machine().store().state().lastSequence();
+            read.reply().accept(RetainedWire.page(new RetainedPage(List.of(), new RetainedPage.Cursor(0, last))));
+            return;
+        }
         waiting.add(read);
         work();
     }
