@@ -179,7 +179,10 @@ class MqttStreamsTest {
     @Test
     void deletingTheQueueEndsConnectionsAndTheNextOneCreatesIt() {
         TestingAttachment device = connect("a");
+        device.retain(message("t", "x"));
         manage("DELETE", "");
+        node.send("$JS.API.STREAM.DELETE." + MqttStreams.RETAINED, TestingMessage.MANAGEMENT_INBOX, "");
+        node.loop.advance(SECOND);
 
         assertThat(device.ended).startsWith("REMOVED");
         assertThat(Answers.error(manage("INFO", ""))).isEqualTo(10059);

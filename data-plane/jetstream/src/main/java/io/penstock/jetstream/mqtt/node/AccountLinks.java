@@ -70,7 +70,14 @@ final class AccountLinks implements LinkClient.Listener {
         HostedAccount hosted = host.account(account.name());
         creation = new StreamCreation(hosted, () -> options.get().streamReplicas(), this::refuseConnecting);
         queue = new LinkClient(hosted.context(), MqttStreams.QUEUE, this);
-        retained = new RetainedClient(hosted.context(), creation::createMissing);
+        retained = new RetainedClient(hosted.context(), this::createRetained);
+    }
+
+    /** An idle link also searches after both streams were deleted, which must not bring them back. */
+    private void createRetained() {
+        if (creation.exists(MqttStreams.QUEUE)) {
+            creation.createMissing();
+        }
     }
 
     void add(long connection, Member member) {

@@ -135,16 +135,20 @@ class StreamsWireTest {
         NKeyPair management = NKeyPair.generate(KeyType.ACCOUNT, RANDOM);
         NKeyPair user = NKeyPair.generate(KeyType.USER, RANDOM);
         String system = NKeyPair.generate(KeyType.ACCOUNT, RANDOM).publicKey();
-        NKeyPair accountKey = NKeyPair.generate(KeyType.ACCOUNT, RANDOM);
-        String account = accountKey.publicKey();
+        NKeyPair devices = NKeyPair.generate(KeyType.ACCOUNT, RANDOM);
+        String account = NKeyPair.generate(KeyType.ACCOUNT, RANDOM).publicKey();
         UserLimits bearer =
                 new UserLimits(Permissions.NONE, List.of(), List.of(), "", -1, -1, -1, true, false, List.of());
         String device = NKeyPair.generate(KeyType.USER, RANDOM).publicKey();
-        devicePassword = JwtEncoder.encode(UserClaims.of(device, "d", account, bearer, List.of()), accountKey, 1);
+        devicePassword =
+                JwtEncoder.encode(UserClaims.of(device, "d", account, UserLimits.SCOPED, List.of()), devices, 1);
         AccountClaims claims = AccountClaims.builder(account, "a")
                 .limits(AccountLimits.UNLIMITED.withJetStream(new JetStreamClaimLimits(-1, -1, -1, -1, 0, 0, 0, false)))
-                .signingKeys(List.of(new SigningKey(
-                        management.publicKey(), new SigningKey.Scope("penstock-management", UserLimits.UNLIMITED, ""))))
+                .signingKeys(List.of(
+                        new SigningKey(devices.publicKey(), new SigningKey.Scope("devices", bearer, "")),
+                        new SigningKey(
+                                management.publicKey(),
+                                new SigningKey.Scope("penstock-management", UserLimits.UNLIMITED, ""))))
                 .build();
         server = ServerProcess.start(Programs.broker(), folder, """
                 jetstream { store_dir: "@STORE@" }
