@@ -123,12 +123,13 @@ class RealMqttTest extends PlanTest {
 
         String streams = tenant.accountPath() + "/streams";
         assertThat(tenant.api().get(streams).body().path("data")).isEmpty();
-        assertThat(tenant.api().get(streams + "/$MQTT_queue/messages").status()).isEqualTo(404);
+        assertThat(tenant.api().get(streams + "/$MQTT%2Fqueue/messages").status())
+                .isIn(400, 404);
         assertThat(tenant.api()
-                        .delete(streams + "/$MQTT_queue?permanent=true", "If-Match", "*")
+                        .delete(streams + "/$MQTT%2Fqueue?permanent=true", "If-Match", "*")
                         .status())
-                .isEqualTo(404);
-        assertThat(tenant.api().post(streams, Map.of("name", "$MQTT_queue")).status())
+                .isIn(400, 404);
+        assertThat(tenant.api().post(streams, Map.of("name", "$MQTT/queue")).status())
                 .isEqualTo(422);
 
         assertThat(tenant.api()

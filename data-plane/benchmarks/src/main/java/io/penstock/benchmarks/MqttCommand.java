@@ -163,12 +163,12 @@ final class MqttCommand implements Callable<Integer> {
         try (InputStream body = page.toURL().openStream()) {
             for (JsonNode streams : new ObjectMapper().readTree(body).findValues("stream_detail")) {
                 for (JsonNode stream : streams) {
-                    if (stream.path("name").asText().equals("$MQTT_queue")) {
+                    if (stream.path("name").asText().equals("$MQTT/queue")) {
                         return cluster.node(stream.at("/cluster/leader").asText());
                     }
                 }
             }
         }
-        throw new IOException(page + " does not list $MQTT_queue");
+        throw new IOException(page + " does not list $MQTT/queue");
     }
 }

@@ -5,13 +5,16 @@ import static io.penstock.jetstream.TestingMembers.SECOND;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.OpenRegions;
+import io.penstock.broker.mqtt.port.Queued;
 import io.penstock.broker.mqtt.port.Result;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -144,6 +147,48 @@ class MqttLinkTest {
 
         assertThat(connect(cluster, "n1", "a").ended).isNull();
         assertThat(queue(cluster).machine().config().numReplicas()).isEqualTo(3);
+    }
+
+    @Test
+    void aNodeWithOutdatedMetadataLearnsOfAStreamFromTheQueue() {
+        TestingMembers cluster = new TestingMembers(7, 3, 3, "");
+        cluster.awaitGroups(3);
+        TestingAttachment device = connect(cluster, "n3", "a");
+        cluster.nodes.isolate("n3");
+        cluster.nodes.run(30 * SECOND);
+        cluster.create("S", 3, "");
+        cluster.nodes.run(SECOND);
+        String subject = queue(cluster)
+                .group()
+                .assignments()
+                .get("A", "S")
+                .config()
+                .subjects()
+                .getFirst()
+                .replace('>', 'a');
+
+        assertThat(device.session.hasStream(subject)).isFalse();
+        assertThat(device.<Queued>result(done -> device.session.publish(message(subject, "x"), 1, 1, done)))
+                .isEqualTo(new Result.Done<>(new Queued(false, null, true)));
+    }
+
+    @Test
+    void theStreamsGainReplicasWhenThePlanAllowsMore() {
+        TestingMembers cluster = new TestingMembers(7, 3, 3, "");
+        cluster.awaitGroups(3);
+        cluster.limit(new JetStreamLimits(0, 0, 0, 0, -1, -1, -1, false, Map.of("R2", TestingNode.UNLIMITED)));
+        TestingAttachment first = connect(cluster, "n1", "a");
+        first.subscribe("t");
+        assertThat(queue(cluster).machine().config().numReplicas()).isEqualTo(2);
+
+        cluster.limit(TestingNode.UNLIMITED);
+        connect(cluster, "n2", "b").session.publish(message("t", "x"), 1, 1, _ -> {});
+        cluster.nodes.run(20 * SECOND);
+
+        assertThat(queue(cluster).group().assignments().ofAccount("A"))
+                .extracting(stream -> stream.config().numReplicas())
+                .containsExactly(3, 3);
+        assertThat(first.received).containsExactly("x");
     }
 
     @Test

@@ -11,8 +11,11 @@ import io.penstock.broker.mqtt.port.Failure;
 import io.penstock.broker.mqtt.port.Loss;
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.broker.mqtt.port.Result;
+import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.mqtt.MqttHeaders;
 import io.penstock.protocol.mqtt.MqttStreams;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +47,7 @@ class MqttStreamsTest {
 
     @Test
     void clientsCannotListReadChangeOrCopyThem() {
-        assertThat(Answers.error(node.api("STREAM.CREATE.$MQTT_queue", "{}"))).isEqualTo(19020);
+        assertThat(Answers.error(node.api("STREAM.CREATE.$MQTT/queue", "{}"))).isEqualTo(19020);
         assertThat(connect("a").retain(message("t", "secret"))).isEqualTo(Result.OK);
 
         assertThat(node.api("STREAM.NAMES", "").get("total").asInt()).isZero();
@@ -71,10 +74,43 @@ class MqttStreamsTest {
             for (String copy : List.of("{'name':'C','mirror':{'name':'@'}}", "{'name':'C','sources':[{'name':'@'}]}")) {
                 assertThat(Answers.error(node.api(
                                 "STREAM.CREATE.C", copy.replace("@", name).replace('\'', '"'))))
-                        .isEqualTo(19020);
+                        .isIn(JsError.MIRROR_INVALID_STREAM_NAME.code(), JsError.SOURCE_INVALID_STREAM_NAME.code());
             }
             assertThat(node.client.hasInterest(name)).isFalse();
         }
+    }
+
+    @Test
+    void aTenantsStreamOfASimilarNameIsOrdinary() {
+        assertThat(Answers.error(node.createStream("$MQTT_queue", "\"subjects\":[\"q\"]")))
+                .isZero();
+        assertThat(connect("a").ended).isNull();
+
+        assertThat(node.publish("q", "x").get("seq").asInt()).isEqualTo(1);
+        assertThat(node.api("STREAM.NAMES", "").get("total").asInt()).isEqualTo(1);
+    }
+
+    @Test
+    void clientsCanReadTheCounts() {
+        connect("a").session.count(Loss.PUBLISH_DENIED);
+        node.loop.advance(SECOND);
+
+        JsonNode status = node.api("STREAM.MQTT_STATUS." + MqttStreams.QUEUE, "");
+        assertThat(status.at("/dropped/publish_denied").asInt()).isEqualTo(1);
+    }
+
+    @Test
+    void theQueueLeavesHalfOfASmallNode() {
+        TestingNode small = new TestingNode();
+        small.options = JetStreamOptions.builder(Path.of("unused"), "n1")
+                .maxStorage(1_000_000)
+                .build();
+        small.start();
+        assertThat(new TestingAttachment(small.hosts, small.loop::advance, "a").ended)
+                .isNull();
+
+        assertThat(small.stream(MqttStreams.QUEUE).machine().config().maxBytes())
+                .isEqualTo(500_000);
     }
 
     @Test
@@ -166,11 +202,11 @@ class MqttStreamsTest {
 
     @Test
     void theQueuesSettingsSurviveAnotherCreate() {
-        String config = manage("CREATE", "{'name':'$MQTT_queue'}").get("config").toString();
+        String config = manage("CREATE", "{'name':'$MQTT/queue'}").get("config").toString();
         assertThat(Answers.error(manage("UPDATE", config.replace("268435456", "4096"))))
                 .isZero();
 
-        assertThat(manage("CREATE", "{'name':'$MQTT_queue'}")
+        assertThat(manage("CREATE", "{'name':'$MQTT/queue'}")
                         .at("/config/max_bytes")
                         .asInt())
                 .isEqualTo(4096);

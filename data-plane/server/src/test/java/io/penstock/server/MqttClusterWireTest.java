@@ -206,7 +206,7 @@ class MqttClusterWireTest extends MqttCases {
                                 for (JsonNode stream : nodes.node(node)
                                         .json("jsz?streams=1&acc=" + identities.account())
                                         .findPath("stream_detail")) {
-                                    if (stream.path("name").asText().equals("$MQTT_queue")
+                                    if (stream.path("name").asText().equals("$MQTT/queue")
                                             && stream.at("/cluster/leader")
                                                     .asText()
                                                     .equals("n" + node)) {

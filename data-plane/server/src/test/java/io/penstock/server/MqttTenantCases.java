@@ -186,7 +186,7 @@ abstract class MqttTenantCases extends MqttCases {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"$MQTT_queue", "$MQTT_retained"})
+    @ValueSource(strings = {"$MQTT/queue", "$MQTT/retained"})
     void natsClientsCannotReadOrChangeTheMqttStreams(String stream) throws Exception {
         subscriber("hidden", 1).publish(Publish.of("hidden", "m", 1).retained());
         Connection nats = nats(node, "a");

@@ -6,7 +6,6 @@ import io.penstock.controlplane.delivery.deadletter.DeadLetterPlaces;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.streams.stream.StreamKind;
-import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.util.List;
@@ -32,9 +31,6 @@ final class RestoreForm {
     static void requireStreamName(String field, String name) {
         if (!Names.isBrokerName(name)) {
             throw invalid(field, "pattern", Names.BROKER_RULE);
-        }
-        if (MqttStreams.isMqtt(name)) {
-            throw invalid(field, "reserved", "this name is reserved for MQTT");
         }
         if (StreamKind.storesSnapshot(name)) {
             throw invalid(field, "reserved", "this is the name of a stream that stores a snapshot");

@@ -18,7 +18,6 @@ import io.penstock.controlplane.tenants.account.AccountRegions;
 import io.penstock.controlplane.tenants.project.DefaultReplicas;
 import io.penstock.controlplane.tenants.project.ProjectEntity;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
-import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.ApiJson;
@@ -93,7 +92,7 @@ public class StreamAccess {
 
     /** 404 for a name that no stream can have. */
     public static String checked(String name) {
-        if (!Names.isBrokerName(name) || StreamKind.storesSnapshot(name) || MqttStreams.isMqtt(name)) {
+        if (!Names.isBrokerName(name) || StreamKind.storesSnapshot(name)) {
             throw ProblemException.notFound();
         }
         return name;

@@ -7,7 +7,6 @@ import io.penstock.controlplane.clients.broker.ArchiveSetting;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.platform.web.Names;
-import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.util.List;
@@ -34,10 +33,6 @@ public final class StreamForms {
 
     static void requireName(ObjectNode config) {
         JsonNode name = config.path("name");
-        if (MqttStreams.isMqtt(name.asText())) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, "name", "reserved", "this name is reserved for MQTT");
-        }
         if (!name.isTextual() || !Names.isBrokerName(name.asText())) {
             throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "name", "pattern", Names.BROKER_RULE);
         }

@@ -271,7 +271,7 @@ final class Publishes {
     private void route(Pending pending) {
         String subject = pending.message.subject();
         String reply = pending.reply;
-        if ((pending.qos > 0 || reply != null) && hasStream(subject)) {
+        if ((pending.qos > 0 || reply != null) && hasStream(subject, pending.queued)) {
             // The stream would send its acknowledgement to a response topic, so that travels only as a header.
             pending.waiting = pending.qos > 0;
             reply = pending.waiting ? streams.expect(refusal -> stored(pending, refusal)) : null;
@@ -291,8 +291,10 @@ final class Publishes {
     }
 
     /** On an API subject, the reserved reply would make the message pass for a request of the control plane. */
-    private boolean hasStream(String subject) {
-        return !subject.startsWith("$JS.") && !subject.startsWith("$SYS.") && session.hasStream(subject);
+    private boolean hasStream(String subject, Queued queued) {
+        return !subject.startsWith("$JS.")
+                && !subject.startsWith("$SYS.")
+                && ((queued != null && queued.hasStream()) || session.hasStream(subject));
     }
 
     private void stored(Pending pending, Refusal refusal) {

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Test;
 /** Orders of events and failures that real storage cannot be made to produce on demand. */
 class MqttConnectionTest {
     private static final int NO_RETAINED = 0x20;
-    private static final Result<Queued> QUEUED = new Result.Done<>(Queued.AT_LEAST_ONCE);
+    private static final Result<Queued> QUEUED = new Result.Done<>(new Queued(false, null, false));
     private static final BlockingQueue<TestingSession> ATTACHED = new LinkedBlockingQueue<>();
     private static Broker broker;
 
@@ -164,7 +164,7 @@ class MqttConnectionTest {
         try (var _ = server.subscribe("stream", (InternalClient.StreamHandler)
                 taken -> server.publish(taken.reply(), null, new byte[0], refusal))) {
             client.send(Publish.of("stream", "x", 2), 9);
-            session.expect("publish stream").accept(new Result.Done<>(new Queued(false, "id")));
+            session.expect("publish stream").accept(new Result.Done<>(new Queued(false, "id", false)));
             session.expect("release 9").accept(new Result.Done<>(true));
             Packet pubrec = client.expect(Packet.Type.PUBREC, 9);
             assertThat(pubrec.reason()).isEqualTo(0x99);
@@ -179,6 +179,14 @@ class MqttConnectionTest {
         connect(Connect.of(V5, "leaderless"));
         client.send(Publish.of("stream/leaderless", "x", 1), 1);
         session.expect("publish stream.leaderless").accept(QUEUED);
+        assertThat(client.expect(Packet.Type.DISCONNECT).reason()).isEqualTo(0x89);
+    }
+
+    @Test
+    void doesNotAcknowledgeWithoutAStreamThatOnlyTheQueuesLeaderKnows() throws Exception {
+        connect(Connect.of(V5, "behind"));
+        client.send(Publish.of("unheard", "x", 1), 1);
+        session.expect("publish unheard").accept(new Result.Done<>(new Queued(false, null, true)));
         assertThat(client.expect(Packet.Type.DISCONNECT).reason()).isEqualTo(0x89);
     }
 

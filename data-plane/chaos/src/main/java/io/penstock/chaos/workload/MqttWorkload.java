@@ -121,7 +121,7 @@ final class MqttWorkload implements Workload {
         for (ChaosNode node : cluster.nodes()) {
             for (JsonNode stream :
                     Api.parse(node.get("/jsz?streams=1&acc=" + ACCOUNT)).findPath("stream_detail")) {
-                if (stream.path("name").asText().equals("$MQTT_queue")) {
+                if (stream.path("name").asText().equals("$MQTT/queue")) {
                     return stream.at("/cluster/leader").asText();
                 }
             }

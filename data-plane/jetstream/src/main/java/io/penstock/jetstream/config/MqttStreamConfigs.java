@@ -15,13 +15,15 @@ public final class MqttStreamConfigs {
     /**
      * @param asked gives the name, and the replicas unless they are 0
      * @param nodes the size of the cluster
+     * @param nodeBytes this node's limit of file storage
      */
-    public static StreamConfig create(StreamConfig asked, JetStreamLimits limits, int nodes) {
-        int replicas = asked.numReplicas() > 0 ? asked.numReplicas() : replicas(limits, nodes);
+    public static StreamConfig create(StreamConfig asked, JetStreamLimits limits, int nodes, long nodeBytes) {
+        int replicas = replicas(asked.numReplicas(), limits, nodes);
         StreamConfig.Builder config = StreamConfig.builder().name(asked.name()).numReplicas(replicas);
         if (asked.name().equals(MqttStreams.QUEUE)) {
+            long bytes = queueBytes(limits, replicas);
             return config.retention(RetentionPolicy.INTEREST)
-                    .maxBytes(queueBytes(limits, replicas))
+                    .maxBytes(nodeBytes > 1 ? Math.min(bytes, nodeBytes / 2) : bytes)
                     .build();
         }
         return config.maxMsgs(MqttStreams.MAX_RETAINED_TOPICS)
@@ -31,8 +33,11 @@ public final class MqttStreamConfigs {
                 .build();
     }
 
-    /** The most replicas for which the account has a tier. */
-    private static int replicas(JetStreamLimits limits, int nodes) {
+    /** The configured replicas, or for 0 the most for which the account has a tier. */
+    public static int replicas(int configured, JetStreamLimits limits, int nodes) {
+        if (configured > 0) {
+            return configured;
+        }
         int replicas = Math.min(nodes, Math.max(MAX_DEFAULT_REPLICAS, limits.minReplicas()));
         while (replicas > 1 && !limits.tiers().isEmpty() && !limits.tiers().containsKey("R" + replicas)) {
             replicas--;

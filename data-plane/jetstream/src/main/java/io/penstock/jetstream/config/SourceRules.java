@@ -7,12 +7,10 @@ import io.penstock.protocol.SubjectTransform;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ExternalStream;
 import io.penstock.protocol.jetstream.JsError;
-import io.penstock.protocol.jetstream.OwnError;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamConsumerSource;
 import io.penstock.protocol.jetstream.StreamSource;
 import io.penstock.protocol.jetstream.SubjectTransformConfig;
-import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -200,9 +198,6 @@ final class SourceRules {
         if (source.external() != null) {
             externals.add(source.external());
             return null;
-        }
-        if (MqttStreams.isMqtt(source.name())) {
-            throw OwnError.MQTT_STREAM.raise("stream " + source.name() + " is reserved for MQTT");
         }
         StreamConfig origin = streams.apply(source.name());
         if (origin != null) {

@@ -116,7 +116,7 @@ public final class StreamConfigRules {
     }
 
     public static void checkName(String name) {
-        if (!isName(name)) {
+        if (!isName(name) && !MqttStreams.isMqtt(name)) {
             throw invalid("stream name is required and can not contain '.', '*', '>', '\\', '/'");
         }
     }

@@ -58,7 +58,11 @@ public final class StreamAdmission {
                 return existing;
             }
             Assignments assignments = account.host().assignments();
-            asked = MqttStreamConfigs.create(asked, account.limits(), assignments == null ? 1 : assignments.nodes());
+            asked = MqttStreamConfigs.create(
+                    asked,
+                    account.limits(),
+                    assignments == null ? 1 : assignments.nodes(),
+                    account.host().options().maxStorage());
         }
         StreamConfig wanted = AccountPolicy.create(account, existing, asked);
         ArchiveChecks.check(account, wanted, existing);
@@ -145,7 +149,8 @@ public final class StreamAdmission {
         Resources.Usage reserved =
                 others.apply(tier).plus(account.context().remote().usage(tier));
         // A stream that is scaled is a new one to the other tier.
-        boolean enters = before == null || (tiered && before.numReplicas() != config.numReplicas());
+        boolean enters = !MqttStreams.isMqtt(config.name())
+                && (before == null || (tiered && before.numReplicas() != config.numReplicas()));
         if (enters && limits.streams() > 0 && reserved.streams() >= limits.streams()) {
             throw new JsException(LimitErrors.streams(account.limits(), limits.streams()));
         }

@@ -10,12 +10,15 @@ import io.penstock.protocol.mqtt.MqttStreams;
 
 /** Keeps tenants' API requests away from the MQTT streams, whose messages are subject to each device's permissions. */
 public final class MqttGuard {
+    /** Has only counts. Without a control plane, clients have no other way to see dropped messages. */
+    private static final String STATUS = "$JS.API.STREAM.MQTT_STATUS." + MqttStreams.QUEUE;
+
     private MqttGuard() {}
 
     /** Answers the request with an error and returns true, unless it may go on. Each node that hears it answers. */
     public static boolean refuses(ApiCall call, String type) {
-        String stream = call.subject().contains("$MQTT_") ? ApiSubjects.stream(call.subject()) : null;
-        if (!MqttStreams.isMqtt(stream)) {
+        String stream = call.subject().contains("$MQTT/") ? ApiSubjects.stream(call.subject()) : null;
+        if (!MqttStreams.isMqtt(stream) || call.subject().equals(STATUS)) {
             return false;
         }
         // Dead letters travel with a management inbox too, but on a tenant's behalf.

@@ -32,21 +32,19 @@ record Connection(QueueContext queue, Recipient recipient, Outbox outbox, String
                     && ownsSession()
                     && state().isRepeat(request.serial(), packetId)) {
                 // A refusal would tell the client that a stored message is missing.
-                queue.propose(record, repeated -> reply.accept(published(repeated, packetId)));
+                queue.propose(record, repeated -> reply.accept(published(repeated, packetId, message.subject())));
             } else {
-                reply.accept(published(outcome, packetId));
+                reply.accept(published(outcome, packetId, message.subject()));
             }
         });
     }
 
-    private Reply published(MqttOutcome outcome, int packetId) {
+    private Reply published(MqttOutcome outcome, int packetId, String subject) {
         if (!(outcome instanceof MqttOutcome.Published(long sequence, boolean duplicate))) {
             return Replies.of(outcome, "the MQTT queue refused the message");
         }
-        return new Reply.Published(
-                packetId == 0
-                        ? Queued.AT_LEAST_ONCE
-                        : new Queued(duplicate, "mqtt-" + Long.toHexString(queue.id()) + "-" + sequence));
+        String messageId = packetId == 0 ? null : "mqtt-" + Long.toHexString(queue.id()) + "-" + sequence;
+        return new Reply.Published(new Queued(packetId != 0 && duplicate, messageId, queue.hasStream(subject)));
     }
 
     void release(int packetId, Consumer<Reply> reply) {

@@ -3,6 +3,8 @@ package io.penstock.jetstream.mqtt.leader;
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.assignment.Assignments;
+import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.PublishResult;
@@ -15,6 +17,7 @@ import io.penstock.jetstream.state.mqtt.MqttRecord;
 import io.penstock.jetstream.state.mqtt.MqttSessionTable;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.jetstream.stream.StreamWriter;
+import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.mqtt.MqttHeaders;
@@ -64,6 +67,14 @@ final class QueueContext {
     /** Tells this queue from those of other accounts and domains. A move keeps it. */
     long id() {
         return stream.machine().created() * 31 + account().name().hashCode();
+    }
+
+    /** Whether a stream of this cluster acknowledges the subject. A publisher's node may not have heard of it yet. */
+    boolean hasStream(String subject) {
+        Assignments cluster = stream.group().assignments();
+        StreamAssignment taking =
+                cluster == null ? null : cluster.taking(account().name(), Subjects.toUtf8(subject));
+        return taking != null && !taking.config().noAck();
     }
 
     WaitList logRoom() {

@@ -50,11 +50,12 @@ final class AccountLinks implements LinkClient.Listener {
     /** What the leader has not been told yet, by {@link Loss}. */
     private final AtomicLongArray losses = new AtomicLongArray(Loss.values().length);
 
-    /** These three are made on the loop, before any other task of this object runs. */
+    /** These four are made on the loop, before any other task of this object runs. */
     private LinkClient queue;
 
     private RetainedClient retained;
     private StreamCreation creation;
+    private ReplicaGrowth growth;
 
     /** Any thread. */
     AccountLinks(GroupHosts hosts, String name, Supplier<MqttOptions> options, IntSupplier maxSessions) {
@@ -69,6 +70,7 @@ final class AccountLinks implements LinkClient.Listener {
     private void start() {
         HostedAccount hosted = host.account(account.name());
         creation = new StreamCreation(hosted, () -> options.get().streamReplicas(), this::refuseConnecting);
+        growth = new ReplicaGrowth(hosted, () -> options.get().streamReplicas());
         queue = new LinkClient(hosted.context(), MqttStreams.QUEUE, this);
         retained = new RetainedClient(hosted.context(), this::createRetained);
     }
@@ -83,6 +85,7 @@ final class AccountLinks implements LinkClient.Listener {
     void add(long connection, Member member) {
         members.put(connection, member);
         creation.createMissing();
+        growth.check();
     }
 
     boolean has(long connection) {

@@ -26,7 +26,9 @@ public sealed interface Reply {
             case Failed r -> out.u8(2).u8(Fields.FAILURES.indexOf(r.failure)).text(r.reason);
             case Attached r ->
                 Fields.writeList(out.u8(3).bool(r.present).int64(r.queueId), r.subscriptions, Fields::write);
-            case Published r -> Fields.writeOptional(out.u8(4).bool(r.queued.repeated()), r.queued.messageId());
+            case Published r ->
+                Fields.writeOptional(out.u8(4).bool(r.queued.repeated()), r.queued.messageId())
+                        .bool(r.queued.hasStream());
             case Released r -> out.u8(5).bool(r.wasOpen);
         }
         return out.toBytes();
@@ -38,7 +40,7 @@ public sealed interface Reply {
             case 1 -> new Done();
             case 2 -> new Failed(Fields.FAILURES.get(in.u8()), in.text());
             case 3 -> new Attached(in.bool(), in.int64(), Fields.list(in, Fields::subscription));
-            case 4 -> new Published(new Queued(in.bool(), Fields.optional(in)));
+            case 4 -> new Published(new Queued(in.bool(), Fields.optional(in), in.bool()));
             case 5 -> new Released(in.bool());
             default -> throw new IllegalArgumentException("unknown MQTT reply " + type);
         };
