@@ -48,8 +48,7 @@ class RealMqttTest extends PlanTest {
         assertThat(run(device.text("subscribe_command").replace("Köln/+/test", "#") + " -E"))
                 .contains("denied");
         assertThat(tenant.api()
-                        .get("/v1/users/" + device.text("device.id")
-                                + "/access?action=publish&subject=K%C3%B6ln.Press//7.a")
+                        .get("/v1/users/" + device.text("device.id") + "/access?action=publish&subject=Köln.Press//7.a")
                         .text("allowed"))
                 .isEqualTo("true");
         RealClient.until(tenant.api(), mqtt, "dropped.0.reason", "publish_denied");
@@ -86,13 +85,13 @@ class RealMqttTest extends PlanTest {
         Answer session = RealClient.until(tenant.api(), mqtt + "/sessions?client_id=ab", "data.0.connected", "false");
         assertThat(session.body().at("/data/0/subscriptions")).hasToString("[{\"filter\":\"a/#\",\"qos\":1}]");
         assertThat(session.body().at("/data/0/expires_at").isTextual()).isTrue();
-        assertThat(listed(tenant, "retained?topic=a/%23&", "topic")).containsExactly("a", "a/ö.1");
-        assertThat(listed(tenant, "retained?topic=%2B&", "qos")).containsExactly("1", "1");
-        assertThat(tenant.api().delete(mqtt + "/retained?topic=%23").status()).isEqualTo(400);
+        assertThat(listed(tenant, "retained?topic=a/#&", "topic")).containsExactly("a", "a/ö.1");
+        assertThat(listed(tenant, "retained?topic=+&", "qos")).containsExactly("1", "1");
+        assertThat(tenant.api().delete(mqtt + "/retained?topic=#").status()).isEqualTo(400);
 
         for (String kind : List.of("/sessions?client_id=", "/retained?topic=")) {
-            succeeded(tenant.api().delete(mqtt + kind + "a/%C3%B6.1"));
-            assertThat(tenant.api().delete(mqtt + kind + "a/%C3%B6.1").status()).isEqualTo(404);
+            succeeded(tenant.api().delete(mqtt + kind + "a/ö.1"));
+            assertThat(tenant.api().delete(mqtt + kind + "a/ö.1").status()).isEqualTo(404);
         }
         assertThat(listed(tenant, "sessions?", "client_id")).containsExactlyInAnyOrder("a", "ab");
         assertThat(listed(tenant, "retained?", "topic")).containsExactly("a", "ab");

@@ -146,7 +146,7 @@ final class ScopeTemplate {
         String prefix = key.trim() + ":";
         return tags.stream()
                 .filter(tag -> tag.startsWith(prefix))
-                .map(tag -> Subjects.fromUtf8(tag.substring(prefix.length())))
+                .map(tag -> tag.substring(prefix.length()))
                 .toList();
     }
 
