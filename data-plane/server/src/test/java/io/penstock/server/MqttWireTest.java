@@ -130,10 +130,12 @@ class MqttWireTest {
 
             atSite.publish("site/down", "unacknowledged", 1);
             int packetId = atSite.expect(PUBLISH).id();
-            site.close();
-            site.launch();
-            await("a healthy site", () -> site.get("healthz").statusCode() == 200);
-            assertThat(resume(site, tls).expect(PUBLISH, packetId)).hasToString("site/down=unacknowledged q1 dup");
+            for (int kills = 0; kills < 2; kills++) {
+                site.close();
+                site.launch();
+                await("a healthy site", () -> site.get("healthz").statusCode() == 200);
+                assertThat(resume(site, tls).expect(PUBLISH, packetId)).hasToString("site/down=unacknowledged q1 dup");
+            }
         }
 
         private MqttWireClient resume(TestingNode site, SocketFactory tls) throws IOException {
