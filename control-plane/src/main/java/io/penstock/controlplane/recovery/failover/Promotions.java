@@ -16,6 +16,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /** Makes a mirror take the place of its origin. */
 @ApplicationScoped
@@ -68,8 +69,7 @@ class Promotions {
         Origin origin = origin(mirror);
         String account = mirror.account();
         ObjectNode body = request(subjects);
-        opened.fire(new StreamOpened(account, mirror.name(), true));
-        JsonNode info = audit.around(
+        Supplier<JsonNode> promotion = () -> audit.around(
                 account,
                 "stream.promoted",
                 StreamKind.STREAM.path(account, mirror.name()),
@@ -83,7 +83,7 @@ class Promotions {
                         "last_seq",
                         origin.mirrorLastSeq()),
                 () -> jetStream.ensure(account, "STREAM.PROMOTE." + mirror.name(), body));
-        opened.fire(new StreamOpened(account, mirror.name(), true));
+        JsonNode info = StreamOpened.aroundPromotion(opened, account, mirror.name(), promotion);
         return new Promoted(new Found(account, info, mirror.deletionProtection()), settled(account, origin, info));
     }
 

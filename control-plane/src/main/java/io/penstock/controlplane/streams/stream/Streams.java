@@ -24,6 +24,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Changes of streams, those of buckets too, and what they would do. */
 @ApplicationScoped
@@ -191,10 +192,7 @@ public class Streams {
         String account = current.account();
         String name = current.name();
         boolean promotion = isPromotion(current.info().path("config"), config);
-        if (promotion) {
-            opened.fire(new StreamOpened(account, name, true));
-        }
-        JsonNode info = audit.around(
+        Supplier<JsonNode> update = () -> audit.around(
                 account,
                 kind.noun() + (promotion ? ".promoted" : ".updated"),
                 kind.path(account, name),
@@ -207,9 +205,7 @@ public class Streams {
                         records.protect(scope, account, name, protection);
                     }
                 });
-        if (promotion) {
-            opened.fire(new StreamOpened(account, name, true));
-        }
+        JsonNode info = promotion ? StreamOpened.aroundPromotion(opened, account, name, update) : update.get();
         return new Found(account, info, protection);
     }
 
