@@ -42,7 +42,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
@@ -76,6 +75,7 @@ final class TestingNodes {
         Node(String name) {
             this.name = name;
             JetStreamOptions options = JetStreamOptions.builder(Path.of("unused"), name)
+                    .region(region)
                     .archive(misdirected.getOrDefault(name, objects).archive(16 << 20))
                     .build();
             loops = new TestingLoops(cluster.loop(name), cluster.seed());
@@ -85,7 +85,7 @@ final class TestingNodes {
                 host.join(views.getLast());
             }
             hosts.catalog((call, tokens) -> false);
-            hosts.groups().reach((node, request) -> ask(name, node, request));
+            hosts.groups().reach((node, request) -> questions.ask(name, node, request));
             List<String> all = List.copyOf(cluster.nodes());
             groups.add(new Part(this, 0, GROUP, GROUP, all));
             groups.add(new Part(this, 1, OTHER, OTHER, all));
@@ -264,27 +264,6 @@ final class TestingNodes {
         }
     }
 
-    /** One node asks another over the clients' network. */
-    private CompletionStage<byte[]> ask(String from, String node, byte[] request) {
-        CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        var _ = cluster.loop(from)
-                .schedule(5 * SECOND, () -> answer.completeExceptionally(new IOException("no answer")));
-        if (!cluster.up(node) || !nodes.containsKey(node)) {
-            answer.completeExceptionally(new IOException("node " + node + " is not there"));
-            return answer;
-        }
-        cluster.loop(node).execute(() -> {
-            var _ = nodes.get(node).hosts.groups().answer(request).whenComplete((bytes, failure) -> {
-                if (failure == null) {
-                    answer.complete(bytes);
-                } else {
-                    answer.completeExceptionally(failure);
-                }
-            });
-        });
-        return answer;
-    }
-
     final TestingCluster cluster;
     final TestingRouter router = new TestingRouter();
     final InternalClient client = router.client("outside");
@@ -311,7 +290,16 @@ final class TestingNodes {
     /** Nodes that the others take for ones of the last release. */
     final Set<String> ofLastRelease = new HashSet<>();
 
+    final TestingQuestions questions = new TestingQuestions(this);
+
+    private final String region;
+
     TestingNodes(long seed) {
+        this(seed, "");
+    }
+
+    TestingNodes(long seed, String region) {
+        this.region = region;
         cluster = new TestingCluster(seed, "n1", "n2", "n3");
         cluster.nodes().forEach(name -> disks.put(name, new TestingDisk()));
         cluster.nodes().forEach(this::begin);

@@ -18,6 +18,12 @@ import java.util.Set;
  * out, shadows' subjects rewritten, other nodes named once however much they want.
  */
 final class DeliveryPlan {
+    /**
+     * Prefix of the queue groups in which streams take publishes. One has two members in a region while a move ends. Only the
+     * newer one is chosen, because a draw would split a connection's publishes between them and lose their order.
+     */
+    private static final String STREAM_PUBLISH_QUEUES = "_sys_penstock_publish_";
+
     private static final Hop[] NO_HOPS = {};
     private static final Group[] NO_GROUPS = {};
     private static final Node[] NO_NODES = {};
@@ -216,6 +222,7 @@ final class DeliveryPlan {
                     leaves().addRouted(sub, place);
                     return;
                 }
+                keepOnlyNewestStream(elsewhere, sub.queue());
                 int[] weights = elsewhere.getOrDefault(sub.queue(), new int[0]);
                 int[] wider = Arrays.copyOf(weights, Math.max(weights.length, place + 1));
                 wider[place] = Math.min(wider[place] + sub.weight(), LeafInterest.MAX_WEIGHT);
@@ -226,7 +233,15 @@ final class DeliveryPlan {
                 leaves().add(sub, leaf.link(), subject);
                 return;
             }
+            keepOnlyNewestStream(here, sub.queue());
             here.computeIfAbsent(sub.queue(), key -> new ArrayList<>(4)).add(hop(sub));
+        }
+
+        /** Call before adding a member. Those of one pattern are matched in the order in which they subscribed. */
+        private static void keepOnlyNewestStream(Map<String, ?> members, String queue) {
+            if (queue.startsWith(STREAM_PUBLISH_QUEUES)) {
+                members.remove(queue);
+            }
         }
 
         private boolean isKeptFrom(SubscriptionEntry sub) {

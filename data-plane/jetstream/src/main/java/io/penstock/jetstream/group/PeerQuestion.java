@@ -35,7 +35,7 @@ public record PeerQuestion(Kind kind, String group, long stream, long number, St
         REPAIR(7, false),
         /** Whether the stream is at work in the group it moved to, and hears what is published. */
         ARRIVED(8, true),
-        /** Publishes that the leader of the former group heard; they follow the file. */
+        /** Publishes that the leader of the former group heard; they follow the file. The number is 1 when it has caught up. */
         PASS_ON(9, true),
         /** The ids of the streams that wait for a copy. */
         WANTED(10, false),

@@ -46,7 +46,7 @@ public final class Exporter {
             case REST -> rest(leader);
             case ARRIVED -> CompletableFuture.completedFuture(new byte[0]);
             case PASS_ON -> {
-                leader.passedOn(question.rest());
+                leader.passedOn(question.rest(), question.number() == PublishForwarder.CAUGHT_UP);
                 yield CompletableFuture.completedFuture(new byte[] {PublishForwarder.TAKEN});
             }
             case DESCRIBE, READ, CHECKED, REPAIR, WANTED, DAMAGED, ARCHIVE_PROBE ->
@@ -84,6 +84,9 @@ public final class Exporter {
                 || assignment.version() != version
                 || assignment.target().isEmpty()) {
             return PeerQuestion.failed("knows of no such move of " + stream.name());
+        }
+        if (stream.awaitsForwarded()) {
+            return PeerQuestion.failed("has not finished the previous move of " + stream.name());
         }
         CompletableFuture<byte[]> done = new CompletableFuture<>();
         stream.fence(version, done);

@@ -38,6 +38,10 @@ final class Moves {
         return Math.max(Page.MIN_BYTES, Page.MAX_BYTES / Math.max(1, importers.size()));
     }
 
+    boolean imports(long generation) {
+        return importers.containsKey(generation);
+    }
+
     /** Ends an import that is not for this version of the assignment. */
     void stopStaleImport(StreamAssignment assignment) {
         Importer importer = importers.get(assignment.generation());

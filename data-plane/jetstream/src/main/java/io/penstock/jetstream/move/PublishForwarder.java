@@ -41,6 +41,9 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
     /** The other side's answer when it has taken what it was passed. */
     static final byte TAKEN = 1;
 
+    /** Marks the first piece after {@link #SETTLE} that leaves nothing waiting. Older nodes neither send nor read it. */
+    static final long CAUGHT_UP = 1;
+
     private enum State implements Lifecycle.State<State> {
         NEW,
         /** Publishes wait until the other group has a leader with the stream. */
@@ -80,6 +83,7 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
     /** What is being passed on, empty when nothing is. */
     private List<PublishCommand> passing = List.of();
 
+    private boolean caughtUpDue;
     private boolean busy;
     private long refusedSince = -1;
 
@@ -156,6 +160,8 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
         var _ = group.loop().schedule(SETTLE, () -> {
             if (life.is(State.FORWARDING)) {
                 leave.run();
+                caughtUpDue = true;
+                pass();
             }
         });
     }
@@ -203,7 +209,7 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
         if (passing.isEmpty()) {
             passing = next();
         }
-        if (passing.isEmpty() && !life.is(State.ENDING)) {
+        if (passing.isEmpty() && !caughtUpDue && !life.is(State.ENDING)) {
             return;
         }
         String target = target();
@@ -212,7 +218,11 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
             stop();
             return;
         }
-        byte[] head = PeerQuestion.Kind.PASS_ON.encode(target, generation, 0);
+        boolean caughtUp = caughtUpDue && waiting.isEmpty();
+        if (caughtUp) {
+            caughtUpDue = false;
+        }
+        byte[] head = PeerQuestion.Kind.PASS_ON.encode(target, generation, caughtUp ? CAUGHT_UP : 0);
         ByteWriter out =
                 new ByteWriter(1024).raw(head, 0, head.length).bool(life.is(State.ENDING) && waiting.isEmpty());
         passing.forEach(message -> ForwardedPublishes.write(out, message));

@@ -247,9 +247,10 @@ public final class Reconciler implements LeaderTask {
         if ((comes || assignment.group().equals(group.assignedName())) && !accepts.test(assignment)) {
             return;
         }
+        boolean imported = moves.imports(assignment.generation());
         moves.stopStaleImport(assignment);
         if (assignment.group().equals(group.assignedName())) {
-            stays(assignment, stream);
+            stays(assignment, stream, imported);
         } else if (comes) {
             if (stream == null) {
                 if (life.is(State.CURRENT)) {
@@ -284,7 +285,7 @@ public final class Reconciler implements LeaderTask {
         return requests.withRequest(newer ? now : told, group.loop().steady());
     }
 
-    private void stays(StreamAssignment assignment, StreamMachine stream) {
+    private void stays(StreamAssignment assignment, StreamMachine stream, boolean imported) {
         if (stream == null) {
             StreamMachine own = foundling(assignment);
             if (own != null) {
@@ -298,7 +299,7 @@ public final class Reconciler implements LeaderTask {
         arrived(stream);
         StreamLeader leader = leaders.led(stream.id());
         if (!here && leader != null) {
-            leader.arrived();
+            leader.arrived(imported);
         }
         if (stream.fencedBefore(assignment.version())) {
             // That move was called off or begins anew: the stream serves while it is copied.

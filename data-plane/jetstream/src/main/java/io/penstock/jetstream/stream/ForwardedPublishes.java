@@ -5,9 +5,12 @@ import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.SequencedSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
@@ -16,6 +19,9 @@ import java.util.zip.CRC32C;
  * A stream that has just come from another group. For a moment the leaders of both hear what is published: the one before
  * passes on what it heard, and what came here straight too is taken once. The two are told to be one by subject, reply
  * subject, headers and payload. Owned by the loop.
+ *
+ * <p>A connection's earlier publishes may still be at the source. A direct publish is therefore held until its forwarded
+ * copy arrives or the source has caught up. Held publishes count against the stream's ingest bound.
  */
 public final class ForwardedPublishes {
     /** What is told apart at most, so that a flood of messages does not fill the memory. */
@@ -26,6 +32,9 @@ public final class ForwardedPublishes {
 
     /** The other side is not waited for any longer. */
     private static final long LONGEST = 30_000_000_000L;
+
+    /** The hold ends when the source forwards nothing for this long, because it may have died. */
+    private static final long MAX_SILENCE_NANOS = 2_000_000_000L;
 
     private record Mark(String subject, String reply, long content) {
         static Mark of(PublishCommand command) {
@@ -50,10 +59,22 @@ public final class ForwardedPublishes {
     /** How many more came straight (above zero) or were passed on (below) of what is equal. */
     private final Map<Mark, Integer> balance = new HashMap<>();
 
+    /** With gateways both leaders are in one queue group, so only one of them hears a message. */
+    private final boolean regional;
+
+    /** Direct publishes and the actions that wait for them, in order of arrival. */
+    private final SequencedSet<Runnable> held = new LinkedHashSet<>();
+
+    private final Map<Mark, ArrayDeque<PublishCommand>> heldByMark = new HashMap<>();
+
+    /** Null unless direct publishes are held. */
+    private GroupLoop.Timer holdTimeout;
+
     private GroupLoop.Timer end;
 
     /** @param over runs when nothing is to be told apart any more */
-    ForwardedPublishes(GroupLoop loop, Runnable over) {
+    ForwardedPublishes(GroupLoop loop, boolean regional, Runnable over) {
+        this.regional = regional;
         this.loop = loop;
         this.over = over;
         this.end = loop.schedule(LONGEST, over);
@@ -61,11 +82,92 @@ public final class ForwardedPublishes {
 
     void close() {
         end.cancel();
+        release();
     }
 
-    /** Whether a message that came straight is to be taken: it was not passed on before. */
-    boolean takes(PublishCommand command) {
-        return counts(Mark.of(command), 1);
+    /** Starts or extends the hold on direct publishes. */
+    void hold() {
+        if (holding()) {
+            holdTimeout.cancel();
+        }
+        holdTimeout = loop.schedule(MAX_SILENCE_NANOS, this::release);
+    }
+
+    boolean holding() {
+        return holdTimeout != null;
+    }
+
+    /** Ends the hold and runs what it held. */
+    void release() {
+        if (holding()) {
+            holdTimeout.cancel();
+            holdTimeout = null;
+            heldByMark.clear();
+            runReady();
+        }
+    }
+
+    /** Drops, without an answer, the held publishes that the source may still forward to the next leader. */
+    void dropCopies() {
+        heldByMark
+                .values()
+                .forEach(copies -> copies.forEach(command -> {
+                    held.remove(command);
+                    command.drop();
+                }));
+        heldByMark.clear();
+    }
+
+    /** Runs the action after the publishes that are held now. */
+    void afterHeld(Runnable action) {
+        held.add(action);
+        runReady();
+    }
+
+    private void runReady() {
+        while (!held.isEmpty() && !(holding() && held.getFirst() instanceof PublishCommand)) {
+            held.removeFirst().run();
+        }
+    }
+
+    /** Whether a direct publish goes on now. Otherwise it is held, or dropped because its forwarded copy came first. */
+    boolean passes(PublishCommand command) {
+        if (regional) {
+            if (holding()) {
+                held.add(command);
+            }
+            return !holding();
+        }
+        Mark mark = Mark.of(command);
+        if (!counts(mark, 1)) {
+            command.drop();
+            return false;
+        }
+        // The source forwards all of an atomic batch but its first message, which must be here before the others.
+        if (!holding() || (command.batch() != null && command.batch().sequence() <= 1)) {
+            return true;
+        }
+        held.add(command);
+        heldByMark.computeIfAbsent(mark, _ -> new ArrayDeque<>(1)).add(command);
+        return false;
+    }
+
+    /** Whether a forwarded publish is new here. If its direct copy is held, that one runs in its place. */
+    private boolean isNew(PublishCommand forwarded) {
+        Mark mark = Mark.of(forwarded);
+        ArrayDeque<PublishCommand> copies = heldByMark.get(mark);
+        boolean first = counts(mark, -1);
+        if (copies == null) {
+            return first;
+        }
+        PublishCommand direct = copies.remove();
+        if (copies.isEmpty()) {
+            heldByMark.remove(mark);
+        }
+        held.remove(direct);
+        direct.run();
+        runReady();
+        return false;
     }
 
     private boolean counts(Mark mark, int step) {
@@ -94,17 +196,30 @@ public final class ForwardedPublishes {
         out.varint(command.payloadLength()).raw(record, command.payloadOffset(), command.payloadLength());
     }
 
-    /** Takes what the leader of the group before passes on. */
-    void passedOn(ByteReader in, Function<InboundMessage, PublishCommand> commands, Consumer<PublishCommand> taken) {
+    /**
+     * Takes what the leader of the group before passes on.
+     *
+     * @param caughtUp whether all that follows was routed after the nodes learned of this leader's subscription
+     */
+    void passedOn(
+            ByteReader in,
+            boolean caughtUp,
+            Function<InboundMessage, PublishCommand> commands,
+            Consumer<PublishCommand> taken) {
         boolean last = in.bool();
         while (in.hasMore()) {
             boolean early = in.bool();
             String subject = in.latin();
             String reply = in.bool() ? in.latin() : null;
             PublishCommand command = commands.apply(new Passed(subject, reply, in.block(), in.block()));
-            if (early || counts(Mark.of(command), -1)) {
+            if (early || isNew(command)) {
                 taken.accept(command);
             }
+        }
+        if (last || (caughtUp && !regional)) {
+            release();
+        } else if (holding()) {
+            hold();
         }
         if (last) {
             end.cancel();

@@ -128,8 +128,7 @@ final class PublishPipeline {
             }
             return;
         }
-        if (command.met() && !takes(command)) {
-            command.drop();
+        if (command.met() && !passesArrival(command)) {
             return;
         }
         if (!passesGate(command)) {
@@ -176,11 +175,12 @@ final class PublishPipeline {
         }
     }
 
-    /** Call once the stream has left this leader. Publishes that wait for a check are forwarded or given up. */
-    void closeGate() {
+    /** Call once the stream has left this leader. Publishes that are held or wait for a check are forwarded or given up. */
+    void close() {
         if (gate != null) {
             gate.close();
         }
+        endArrival();
     }
 
     SchemaGate gate() {
@@ -239,33 +239,43 @@ final class PublishPipeline {
         }
     }
 
-    /** Whether a message is to be taken that was published: it was not passed on by the group before already. */
-    private boolean takes(PublishCommand command) {
+    /** See {@link ForwardedPublishes#passes}. */
+    private boolean passesArrival(PublishCommand command) {
         if (!ownership.heardElsewhere()) {
             command.cameEarly();
         }
-        // With gateways both leaders are in one queue group, so only one of them hears a message.
-        return arrival == null || writer.account().loopContext().regional() || arrival.takes(command);
+        return arrival == null || arrival.passes(command);
     }
 
-    /** The stream is in this group from now on, and was in another. */
-    void arrived() {
+    /** See {@link StreamLeader#arrived}. */
+    void arrived(boolean imported) {
         if (arrival == null) {
-            arrival = new ForwardedPublishes(loop, this::endArrival);
+            arrival =
+                    new ForwardedPublishes(loop, writer.account().loopContext().regional(), this::endArrival);
+        }
+        if (imported) {
+            arrival.hold();
         }
     }
 
-    void endArrival() {
+    boolean awaitsForwarded() {
+        return arrival != null && arrival.holding();
+    }
+
+    private void endArrival() {
         if (arrival != null) {
+            if (ownership.state() == Ownership.State.DEPOSED) {
+                arrival.dropCopies();
+            }
             arrival.close();
             arrival = null;
         }
     }
 
     /** The leader of the group before heard publishes. */
-    void passedOn(ByteReader messages) {
-        arrived();
-        arrival.passedOn(messages, this::command, this::takePassedOn);
+    void passedOn(ByteReader messages, boolean caughtUp) {
+        arrived(false);
+        arrival.passedOn(messages, caughtUp, this::command, this::takePassedOn);
     }
 
     private void takePassedOn(PublishCommand command) {
@@ -307,6 +317,14 @@ final class PublishPipeline {
 
     /** Runs this when what was published to the stream so far has its outcome. */
     void afterPending(Runnable action) {
+        if (arrival == null) {
+            afterArrived(action);
+        } else {
+            arrival.afterHeld(() -> afterArrived(action));
+        }
+    }
+
+    private void afterArrived(Runnable action) {
         if (gate == null) {
             afterChecked(action);
         } else {
@@ -316,6 +334,9 @@ final class PublishPipeline {
 
     /** See {@link StreamLeader#settle}. */
     void settle(Runnable action) {
+        if (arrival != null) {
+            arrival.release();
+        }
         if (gate == null) {
             afterChecked(action);
             return;

@@ -223,7 +223,7 @@ public final class StreamLeader implements StreamEvents {
         subscriptions.none();
         machine.listen(StreamEvents.NONE);
         ownership.deposed();
-        publishes.closeGate();
+        publishes.close();
     }
 
     public void resync() {
@@ -259,7 +259,6 @@ public final class StreamLeader implements StreamEvents {
         listener.released(this);
         usage.close();
         stopParts(reason);
-        publishes.endArrival();
     }
 
     public void deleted() {
@@ -270,7 +269,7 @@ public final class StreamLeader implements StreamEvents {
             features.deleted();
         }
         ownership.deleted();
-        publishes.closeGate();
+        publishes.close();
     }
 
     /** A stream also leaves its group when it moves, and while a copy replaces it. */
@@ -338,17 +337,26 @@ public final class StreamLeader implements StreamEvents {
                 .standing(machine.config().toBuilder().subjects(subjects).build())
                 .subjects());
         ownership.forward(to);
-        publishes.closeGate();
+        publishes.close();
     }
 
-    /** The stream is in this group from now on, and was in another. */
-    public void arrived() {
-        publishes.arrived();
+    /**
+     * The stream is in this group from now on, and was in another.
+     *
+     * @param imported whether this leader has just finished the move, so that the source has yet to forward its publishes
+     */
+    public void arrived(boolean imported) {
+        publishes.arrived(imported);
+    }
+
+    /** Whether direct publishes still wait for those that the source of a move forwards. */
+    public boolean awaitsForwarded() {
+        return publishes.awaitsForwarded();
     }
 
     /** The leader of the group before heard publishes. */
-    public void passedOn(ByteReader messages) {
-        publishes.passedOn(messages);
+    public void passedOn(ByteReader messages, boolean caughtUp) {
+        publishes.passedOn(messages, caughtUp);
     }
 
     @Override

@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * it, and that of the sender's region comes first.
  */
 final class StreamSubscriptions {
-    /** Clients cannot join a queue group with this prefix. */
+    /** Clients cannot join a queue group with this prefix. The broker's {@code DeliveryPlan} knows the name of the one for publishes. */
     private static final String QUEUE_PREFIX = "_sys_penstock_";
 
     private final AccountContext account;

@@ -1,0 +1,147 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.TestingNodes.GROUP;
+import static io.penstock.jetstream.TestingNodes.OTHER;
+import static io.penstock.jetstream.TestingNodes.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.jetstream.TestingNodes.Inbox;
+import io.penstock.jetstream.group.PeerQuestion;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** One connection to n2 pipelines publishes while a stream leaves n1, which hears late that the move has ended. */
+class MoveOrderTest {
+    private TestingNodes nodes;
+    private Inbox acks;
+    private int sent;
+
+    private void start(String region) {
+        nodes = new TestingNodes(11, region);
+        nodes.moveLeader("n1");
+        nodes.moveOther("n2");
+        nodes.create("S", "\"subjects\":[\"s.>\"]");
+        nodes.lateness.put("n1", SECOND / 10);
+        acks = nodes.new Inbox("acks.*");
+    }
+
+    private void publish() {
+        sent++;
+        nodes.router.client("n2").publish("s.x", "acks." + sent, new byte[0], new byte[0]);
+        nodes.cluster.run(SECOND / 500);
+    }
+
+    private void publishUntil(BooleanSupplier done) {
+        while (!done.getAsBoolean()) {
+            assertThat(sent).isLessThan(10_000);
+            publish();
+        }
+    }
+
+    private void publishForASecond() {
+        long end = nodes.cluster.now() + SECOND;
+        publishUntil(() -> nodes.cluster.now() >= end);
+    }
+
+    private void moveAndPublishThree() {
+        nodes.move("S", OTHER);
+        nodes.cluster.runUntil(() -> nodes.nodes.get("n2").stream("S") != null, 10 * SECOND);
+        publishUntil(() -> sent == 3);
+        assertThat(acks.messages).isEmpty();
+    }
+
+    private void assertStoredInOrderAfter(long nanos) {
+        nodes.cluster.run(nanos);
+        List<String> sequences = acks.messages.stream()
+                .map(ack -> ack.subject() + "=" + TestingNode.json(ack).path("seq"))
+                .toList();
+        assertThat(sequences)
+                .isEqualTo(IntStream.rangeClosed(1, sent)
+                        .mapToObj(i -> "acks." + i + "=" + i)
+                        .toList());
+        assertThat(nodes.stream("S").waiting()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "east"})
+    void keepsOrderFromThreeReplicasToOneAndStraightBack(String region) {
+        start(region);
+        for (String target : List.of("solo:n2", GROUP)) {
+            nodes.move("S", target);
+            publishUntil(() -> nodes.group("S").equals(target));
+        }
+        publishForASecond();
+        assertStoredInOrderAfter(SECOND / 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "east"})
+    void keepsOrderWhenTheStreamMovesOnAtOnce(String region) {
+        start(region);
+        nodes.lateness.put("n1", SECOND / 2);
+        for (String target : List.of(OTHER, "solo:n3")) {
+            nodes.move("S", target);
+            publishUntil(() -> nodes.group("S").equals(target));
+        }
+        publishForASecond();
+        assertStoredInOrderAfter(SECOND / 10);
+    }
+
+    @Test
+    void keepsOrderWithAnOlderSourceThatNeverSaysItHasCaughtUp() {
+        start("");
+        nodes.questions.rewrite = request -> {
+            PeerQuestion question = PeerQuestion.decode(request);
+            if (question.kind() == PeerQuestion.Kind.PASS_ON) {
+                byte[] head = question.kind().encode(question.group(), question.stream(), 0);
+                System.arraycopy(head, 0, request, 0, head.length);
+            }
+            return request;
+        };
+        nodes.move("S", OTHER);
+        publishUntil(() -> nodes.group("S").equals(OTHER));
+        publishForASecond();
+        assertStoredInOrderAfter(SECOND / 10);
+    }
+
+    @Test
+    void publishesDoNotWaitOnceTheSourceHasStoppedListening() {
+        start("");
+        moveAndPublishThree();
+        publishUntil(() -> !nodes.router.subscribes("n1", "s.x"));
+        publish();
+        assertStoredInOrderAfter(SECOND / 10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "east"})
+    void storesHeldPublishesWhenTheSourceDies(String region) {
+        start(region);
+        moveAndPublishThree();
+        nodes.crash("n1", false);
+        assertStoredInOrderAfter(5 * SECOND / 2);
+    }
+
+    @Test
+    void aRequestWaitsForHeldPublishes() {
+        start("");
+        moveAndPublishThree();
+        assertThat(nodes.api("STREAM.MSG.GET.S", "{\"seq\":3}")
+                        .at("/message/seq")
+                        .asInt())
+                .isEqualTo(3);
+    }
+
+    @Test
+    void aDeposedTargetLeavesHeldPublishesToTheSource() {
+        start("");
+        nodes.lateness.put("n1", SECOND);
+        moveAndPublishThree();
+        nodes.moveOther("n3");
+        assertStoredInOrderAfter(3 * SECOND);
+    }
+}

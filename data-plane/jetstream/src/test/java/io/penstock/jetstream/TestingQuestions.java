@@ -1,0 +1,46 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.TestingNodes.SECOND;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
+
+/** Carries the questions that {@link TestingNodes} ask each other. */
+final class TestingQuestions {
+    private final TestingNodes nodes;
+
+    /** Changes each question on its way. */
+    UnaryOperator<byte[]> rewrite = UnaryOperator.identity();
+
+    TestingQuestions(TestingNodes nodes) {
+        this.nodes = nodes;
+    }
+
+    CompletionStage<byte[]> ask(String from, String node, byte[] request) {
+        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        var _ = nodes.cluster
+                .loop(from)
+                .schedule(5 * SECOND, () -> answer.completeExceptionally(new IOException("no answer")));
+        if (!nodes.cluster.up(node) || !nodes.nodes.containsKey(node)) {
+            answer.completeExceptionally(new IOException("node " + node + " is not there"));
+            return answer;
+        }
+        nodes.cluster.loop(node).execute(() -> {
+            var _ = nodes.nodes
+                    .get(node)
+                    .hosts
+                    .groups()
+                    .answer(rewrite.apply(request))
+                    .whenComplete((bytes, failure) -> {
+                        if (failure == null) {
+                            answer.complete(bytes);
+                        } else {
+                            answer.completeExceptionally(failure);
+                        }
+                    });
+        });
+        return answer;
+    }
+}
