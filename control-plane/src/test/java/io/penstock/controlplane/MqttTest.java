@@ -36,7 +36,10 @@ class MqttTest extends PlanTest {
         List<String> topics = List.of(
                 "Köln/Press.7/#", "Köln/Press.7", "/a//+/", "/#", "#", "a:b/{{name()}}/x*", "x".repeat(230) + "/#");
         Answer made = succeeded(create(tenant.api(), "a", topics));
-        assertThat(tenant.api().get(made.header("Location")).body().path("publish"))
+        assertThat(tenant.api()
+                        .get("/v1/mqtt-devices/" + made.text("device.id"))
+                        .body()
+                        .path("publish"))
                 .extracting(JsonNode::asText)
                 .isEqualTo(topics);
         assertThat(create(tenant.api(), "b", List.of("\uFEFF a/b\r\n", "a/b"))

@@ -53,7 +53,7 @@ class RealMqttTest extends PlanTest {
                 .isEqualTo("true");
         RealClient.until(tenant.api(), mqtt, "dropped.0.reason", "publish_denied");
 
-        succeeded(tenant.api().delete(device.header("Location"), "If-Match", "*"));
+        succeeded(tenant.api().delete("/v1/mqtt-devices/" + device.text("device.id"), "If-Match", "*"));
         await(() -> run(publish).contains("Connection"));
     }
 
