@@ -123,6 +123,11 @@ class MqttWireTest {
             Connection siteClient = nats(site, "b");
             TestingSites.settle(hubClient, siteClient);
             TestingSites.settle(siteClient, hubClient);
+            // Both queues take each request. A second copy would arrive ahead of the publishes below.
+            hubClient.publish("$MQTT.send.site.up", new byte[] {'s'});
+            hubClient.publish("$MQTT.send.site.down", new byte[] {'s'});
+            assertReceives(atHub, "site/up=s q1");
+            assertReceives(atSite, "site/down=s q1");
             atSite.publish("site/up", "m", 1);
             assertReceives(atHub, "site/up=m q0");
             atHub.publish("site/down", "m", 1);

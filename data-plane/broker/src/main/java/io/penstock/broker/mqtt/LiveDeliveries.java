@@ -44,9 +44,12 @@ final class LiveDeliveries {
         // A push consumer shows the stored subject, which the subscription's filter has not seen.
         boolean pushed = !message.shownSlice().isEmpty();
         Match match = entry.match();
-        if (entry.overlaps()) {
+        if (pushed) {
             from.spend(16);
-            match = table.match(pushed ? message.route() : subject.text(), own, entry);
+            match = table.takesPushed(message.route(), entry) ? match : null;
+        } else if (entry.overlaps()) {
+            from.spend(16);
+            match = table.match(subject.text(), own, entry);
         }
         if (match == null || (pushed && !MqttTopics.hasTopic(subject.text()))) {
             return;

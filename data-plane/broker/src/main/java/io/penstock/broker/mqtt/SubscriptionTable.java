@@ -176,6 +176,22 @@ final class SubscriptionTable {
     }
 
     /**
+     * Whether this entry delivers what a consumer sends to {@code route}. Filters that begin with a wildcard do not, or they
+     * would get a message again whenever any consumer reads it.
+     */
+    boolean takesPushed(String route, Entry entry) {
+        if (entry.isShared()) {
+            return !entry.live.startsWithWildcard();
+        }
+        for (Entry first : slots) {
+            if (first != null && first.takes(route, false) && !first.live.startsWithWildcard()) {
+                return first.slot == entry.slot;
+            }
+        }
+        return false;
+    }
+
+    /**
      * Combines the unshared subscriptions that take a message; null if none does.
      *
      * @param own whether this client published the message

@@ -191,6 +191,21 @@ class MqttConnectionTest {
     }
 
     @Test
+    void aLeadingWildcardGetsNoDeliveriesOfConsumers() {
+        connect(Connect.of(V5, "all"));
+        client.subscribe("#", NO_RETAINED);
+        client.subscribe("pushed", NO_RETAINED);
+        InternalClient server = connection("all").account().internalClient(ConnectionKind.JETSTREAM);
+        byte[] empty = {};
+        server.deliver("_INBOX.worker", "stored.1", null, empty, empty);
+        server.deliver("pushed", "stored.2", null, empty, empty);
+        server.publish("end", null, empty, empty);
+        server.flush();
+        assertThat(client.receive().topic()).isEqualTo("stored/2");
+        assertThat(client.receive().topic()).isEqualTo("end");
+    }
+
+    @Test
     void anApiSubjectNeverGetsTheReservedReply() throws Exception {
         listen("$JS.stream");
         connect(Connect.of(V5, "api"));

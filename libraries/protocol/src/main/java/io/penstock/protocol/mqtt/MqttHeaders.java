@@ -32,7 +32,15 @@ public final class MqttHeaders {
     /** The percent-encoded client id on the queued message of a publisher that has a No Local subscription. */
     public static final String SENDER = "Penstock-Mqtt-Sender";
 
+    /** Keeps the live copy of a {@code $MQTT.send.} request off leaf links, since each site's queue makes its own. */
+    public static final String LOCAL = "Penstock-Mqtt-Local";
+
     private MqttHeaders() {}
+
+    /** The start of a header block with {@link #LOCAL}. It does not fit a consumer's delivery, which has another subject. */
+    public static String localStart(String subject) {
+        return "NATS/1.0\r\n" + LOCAL + ": " + queuedMark(0, subject) + "\r\n";
+    }
 
     /** A hash (FNV-1a) that no longer fits once the message has reached another account, domain or subject. */
     public static String queuedMark(long queueId, String subject) {

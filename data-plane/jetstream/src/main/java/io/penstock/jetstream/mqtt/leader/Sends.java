@@ -1,5 +1,6 @@
 package io.penstock.jetstream.mqtt.leader;
 
+import java.nio.charset.StandardCharsets;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.consensus.GroupLoop;
@@ -34,6 +35,7 @@ final class Sends {
             "Nats-",
             "Nmqtt-",
             "Penstock-Producer",
+            MqttHeaders.LOCAL,
             MqttHeaders.QUEUED,
             MqttHeaders.REPEATED,
             MqttHeaders.SENDER,
@@ -96,7 +98,7 @@ final class Sends {
         queue.write(message, outcome -> {
             if (outcome instanceof MqttOutcome.Published(long sequence, boolean duplicate)) {
                 if (!duplicate) {
-                    queue.route(message, true);
+                    queue.route(local(message), true);
                 }
                 if (reply != null) {
                     queue.account().send(reply, null, Headers.NONE, acks.accepted(sequence, duplicate));
@@ -105,6 +107,12 @@ final class Sends {
                 refuse(reply, error);
             }
         });
+    }
+
+    private static MqttMessage local(MqttMessage message) {
+        String block = new String(message.headers(), StandardCharsets.ISO_8859_1);
+        String marked = MqttHeaders.localStart(message.subject()) + block.substring(block.indexOf('\n') + 1);
+        return new MqttMessage(message.subject(), marked.getBytes(StandardCharsets.ISO_8859_1), message.payload());
     }
 
     /** Why devices cannot be sent this subject, or null. */
