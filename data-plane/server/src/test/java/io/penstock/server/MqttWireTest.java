@@ -33,7 +33,7 @@ class MqttWireTest {
         leafPort = TestingPorts.free(1).getFirst();
         node = sites.start(TestingProgram.OURS, "hub", """
                 jetstream { store_dir: "@STORE@" }
-                mqtt { listen: "127.0.0.1:-1" }
+                mqtt { listen: "127.0.0.1:-1", js_api_timeout: "60s" }
                 websocket { listen: "127.0.0.1:-1", no_tls: true }
                 leafnodes { listen: "127.0.0.1:%d" }
                 accounts {
@@ -108,7 +108,7 @@ class MqttWireTest {
             TestingNode site = keep(sites.start(
                     TestingProgram.OURS, "site", """
                     jetstream { store_dir: "@STORE@", domain: site }
-                    mqtt { listen: "127.0.0.1:-1", %s }
+                    mqtt { listen: "127.0.0.1:-1", js_api_timeout: "60s", %s }
                     authorization { user: b, password: p }
                     leafnodes { remotes: [{ url: "nats://b:p@127.0.0.1:%d" }] }
                     """.formatted(pem.block().replace("{", "{ timeout: 60,"), leafPort)));

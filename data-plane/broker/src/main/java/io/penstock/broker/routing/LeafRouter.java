@@ -1,9 +1,9 @@
 package io.penstock.broker.routing;
 
-import io.penstock.protocol.mqtt.MqttHeaders;
-import java.nio.charset.StandardCharsets;
 import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.Slice;
+import io.penstock.protocol.mqtt.MqttHeaders;
+import java.nio.charset.StandardCharsets;
 
 /** Decides which leaf links get a message. There is one for each lane. */
 final class LeafRouter {

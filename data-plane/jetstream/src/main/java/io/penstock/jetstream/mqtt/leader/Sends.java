@@ -1,6 +1,5 @@
 package io.penstock.jetstream.mqtt.leader;
 
-import java.nio.charset.StandardCharsets;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.consensus.GroupLoop;
@@ -19,6 +18,7 @@ import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.mqtt.InvalidTopicException;
 import io.penstock.protocol.mqtt.MqttHeaders;
 import io.penstock.protocol.mqtt.MqttTopics;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
