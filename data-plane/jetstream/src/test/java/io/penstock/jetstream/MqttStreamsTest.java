@@ -114,6 +114,19 @@ class MqttStreamsTest {
     }
 
     @Test
+    void aBacklogOf64MiBEndsThePublishersConnection() {
+        TestingAttachment device = connect("a");
+        MqttMessage large = message("t", "x".repeat(1_000_000));
+        for (int id = 1; id <= 70; id++) {
+            device.session.publish(large, 1, id, _ -> {});
+        }
+        node.loop.advance(10 * SECOND);
+
+        assertThat(device.ended).startsWith("LIMIT");
+        assertThat(connect("a").ended).isNull();
+    }
+
+    @Test
     void theyTakeNoPlaceAndReserveNothing() {
         limitToOneStreamAnd(1_000_000);
         assertThat(connect("a").ended).isNull();
