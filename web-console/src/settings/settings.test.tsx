@@ -56,6 +56,22 @@ it('shows the whole account as one configuration whose parts refer to each other
   expect(dialog.textContent).toContain('to = penstock_consumer.billing-worker');
 });
 
+it('exports the MQTT queue, and every page of devices as devices rather than users', async () => {
+  const state = freightState();
+  const [device] = state.mqtt.devices;
+  const [login] = state.users;
+  if (!device || !login) throw new Error('the seed has a device and a user');
+  state.users.push({ ...login, id: device.id, name: device.name });
+  state.mqtt.devices = [...Array.from({ length: 500 }, () => ({ ...device, state: 'revoked' as const })), device];
+  state.mqtt.settings.queue_discard = 'new';
+  const { user } = renderApp(`${A}/settings`, state);
+  await user.click(await screen.findByText('All of it as Terraform'));
+  const text = (await screen.findByRole('dialog')).textContent;
+  expect(text).toContain('to = penstock_mqtt_device.press-7');
+  expect(text).not.toContain('penstock_user.press-7');
+  expect(text).toMatch(/queue_discard += "new"/);
+});
+
 it('restores a deleted stream from the list', async () => {
   const state = freightState();
   const entry = state.streams.get('QUOTES');

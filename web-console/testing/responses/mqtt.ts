@@ -1,5 +1,5 @@
 import type { Device, Retained, Session, Status } from '../../src/mqtt/api';
-import { ACCOUNT, added, page, remove, routes } from '../call';
+import { ACCOUNT, added, page, pageOf, remove, routes } from '../call';
 import { idOf, IDS } from '../ids';
 
 const AT = '2026-11-30T09:00:00Z';
@@ -79,7 +79,7 @@ export const mqttRoutes = [
       Object.assign(state.mqtt.settings, body);
       return status(state.mqtt);
     },
-    'GET /devices': ({ state }) => page(state.mqtt.devices),
+    'GET /devices': (call) => pageOf(call, call.state.mqtt.devices),
     'POST /devices': ({ state, body }) => ({
       device: added(state.mqtt.devices, { ...DEVICE, id: idOf('usr', 'added'), ...body }),
       mqtt_url: MQTT_URL,
