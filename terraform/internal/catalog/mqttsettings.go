@@ -30,7 +30,7 @@ var MqttSettings = &engine.Kind{
 	Attrs: []kind.Attr{
 		id("that of the account"),
 		account(kind.Replaced, "queue"),
-		unset(size("queue_max_bytes", "Size of the queue; default: 256MiB, or less in a small account. Lowering it below what is queued drops the oldest messages"), kind.ByServer),
+		unset(size("queue_max_bytes", "Size of the queue; default: 256MiB, or less in a small account. Lowering it below what is queued drops the oldest messages, unless queue_discard is new"), kind.ByServer),
 		unset(oneOf("queue_discard", "Whether a full queue drops its oldest messages or refuses new ones", "old", "new"), "old"),
 		timeouts(),
 	},

@@ -90,7 +90,7 @@ function QueueDialog({ account, status, onClose }: { account: string; status: St
   const change = useChangeQueue(account, status.etag);
   const reading = required(readSize(size.text, size.unit), 'Give a size.');
   const limit = valueOf(reading) ?? status.queue_max_bytes;
-  const drops = limit < status.queued_bytes;
+  const drops = discard === 'old' && limit < status.queued_bytes;
   const saved = () => {
     noteDone('Queue saved.');
     onClose();

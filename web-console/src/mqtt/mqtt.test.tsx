@@ -43,6 +43,8 @@ it('warns before a smaller queue drops messages, and saves the chosen unit', asy
   await dialog();
   fill('Size', '2');
   screen.getByText('Save and drop messages');
+  await user.click(screen.getByText('Refuse new ones'));
+  expect(screen.queryByText('Save and drop messages')).toBeNull();
   fill('Unit of size', 'GB');
   await user.click(screen.getByText('Save queue'));
   await screen.findByText('Queue saved.');

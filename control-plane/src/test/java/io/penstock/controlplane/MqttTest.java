@@ -142,6 +142,14 @@ class MqttTest extends PlanTest {
         succeeded(setLimits(tenant, tenant.account(), storage(100)));
     }
 
+    @Test
+    void theDefaultQueueSizeFitsTheAccountsPresentStorage() {
+        String mqtt = tenant.accountPath() + "/mqtt";
+        assertThat(tenant.api().get(mqtt).text("queue_max_bytes")).isEqualTo("268435456");
+        succeeded(setLimits(tenant, tenant.account(), storage(6_000_000)));
+        assertThat(tenant.api().get(mqtt).text("queue_max_bytes")).isEqualTo("1000000");
+    }
+
     private Answer create(ApiClient api, String name, List<String> topics) {
         return api.post(
                 devices(),

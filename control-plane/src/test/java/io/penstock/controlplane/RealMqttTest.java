@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -131,14 +132,31 @@ class RealMqttTest extends PlanTest {
         assertThat(tenant.api().post(streams, Map.of("name", "$MQTT/queue")).status())
                 .isEqualTo(422);
 
+        succeeded(setLimits(tenant, tenant.account(), storage(6_000_000)));
         assertThat(tenant.api()
                         .patch(mqtt, Collections.singletonMap("queue_max_bytes", null))
                         .text("queue_max_bytes"))
-                .isEqualTo("268435456");
+                .isEqualTo("3000000");
         succeeded(tenant.api().delete(mqtt, "If-Match", "*"));
         assertThat(listed(tenant, "sessions?", "client_id")).isEmpty();
         assertThat(run(device.text("publish_command") + " -r")).isEmpty();
         assertThat(tenant.api().get(mqtt).text("retained_messages")).isEqualTo("1");
+    }
+
+    @Test
+    void tooManySessionsAreReportedAsALimit() {
+        succeeded(setLimits(tenant, tenant.account(), Map.of("connections", 2)));
+        String subscribe = device(tenant, "press", List.of(), List.of("a")).text("subscribe_command");
+        await(() -> {
+            run(subscribe + " -c -E -i " + UUID.randomUUID());
+            return tenant.api()
+                    .get(tenant.accountPath() + "/connection-events")
+                    .body()
+                    .path("data")
+                    .valueStream()
+                    .anyMatch(event -> event.path("type").asText().equals("limit")
+                            && event.path("reason").asText().contains("4 MQTT sessions"));
+        });
     }
 
     private static Answer device(Tenant owner, String name, List<String> publish, List<String> subscribe) {

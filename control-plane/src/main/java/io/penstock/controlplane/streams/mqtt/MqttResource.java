@@ -16,6 +16,8 @@ import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.controlplane.tenants.account.AccountLimits;
+import io.penstock.controlplane.tenants.account.AccountViews;
 import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.support.web.Etags;
 import io.penstock.support.web.Tagged;
@@ -47,12 +49,14 @@ public class MqttResource {
     private static final long MIN_QUEUE_BYTES = 1024;
 
     private final AccountAccess access;
+    private final AccountViews accounts;
     private final JetStream jetStream;
     private final BrokerAudit audit;
     private final DryRuns dryRuns;
 
-    MqttResource(AccountAccess access, JetStream jetStream, BrokerAudit audit, DryRuns dryRuns) {
+    MqttResource(AccountAccess access, AccountViews accounts, JetStream jetStream, BrokerAudit audit, DryRuns dryRuns) {
         this.access = access;
+        this.accounts = accounts;
         this.jetStream = jetStream;
         this.audit = audit;
         this.dryRuns = dryRuns;
@@ -92,23 +96,36 @@ public class MqttResource {
 
     record QueueSettings(long queueMaxBytes, String queueDiscard) {
 
-        static final QueueSettings DEFAULT = new QueueSettings(MqttStreams.DEFAULT_QUEUE_BYTES, "old");
+        /** The defaults under the account's present limits. A missing queue is assumed to get three replicas. */
+        static QueueSettings defaults(JsonNode queue, AccountLimits account) {
+            int replicas = queue.at("/config/num_replicas").asInt(MqttStreams.MAX_DEFAULT_REPLICAS);
+            boolean tiered = account.tiers() != null;
+            AccountLimits.JetStream limits = tiered
+                    ? account.tiers()
+                            .getOrDefault("R" + replicas, account.tiers().get("R1"))
+                    : account.jetstream();
+            long bytes = limits == null
+                    ? MqttStreams.DEFAULT_QUEUE_BYTES
+                    : MqttStreams.defaultQueueBytes(
+                            limits.storageBytes(), limits.storageMaxStreamBytes(), tiered ? 1 : replicas);
+            return new QueueSettings(bytes, "old");
+        }
 
-        static QueueSettings of(JsonNode queue) {
+        static QueueSettings of(JsonNode queue, AccountLimits account) {
             return queue.isMissingNode()
-                    ? DEFAULT
+                    ? defaults(queue, account)
                     : new QueueSettings(
                             queue.at("/config/max_bytes").asLong(),
                             queue.at("/config/discard").asText());
         }
 
-        QueueSettings patched(ObjectNode raw, MqttPatch patch) {
+        QueueSettings patched(ObjectNode raw, MqttPatch patch, QueueSettings defaults) {
             return new QueueSettings(
                     raw.has("queue_max_bytes")
-                            ? Objects.requireNonNullElse(patch.queueMaxBytes(), DEFAULT.queueMaxBytes)
+                            ? Objects.requireNonNullElse(patch.queueMaxBytes(), defaults.queueMaxBytes)
                             : queueMaxBytes,
                     raw.has("queue_discard")
-                            ? Objects.requireNonNullElse(patch.queueDiscard(), DEFAULT.queueDiscard)
+                            ? Objects.requireNonNullElse(patch.queueDiscard(), defaults.queueDiscard)
                             : queueDiscard);
         }
 
@@ -122,7 +139,7 @@ public class MqttResource {
     @Requires(Permission.STREAMS_READ)
     @Endpoint(id = "getMqtt", summary = "Read the MQTT figures and queue settings")
     public RestResponse<MqttStatus> get(@PathParam("account") String account) {
-        return Etags.ok(status(storage(account, Permission.STREAMS_READ)));
+        return Etags.ok(status(new MqttStorage(jetStream, account), requireAccess(account, Permission.STREAMS_READ)));
     }
 
     @PATCH
@@ -136,21 +153,22 @@ public class MqttResource {
             @QueryParam("dry_run") boolean dryRun,
             Body<MqttPatch> body) {
         MqttPatch patch = body.read();
-        MqttStorage storage = storage(account, Permission.STREAMS_WRITE);
+        AccountLimits limits = requireAccess(account, Permission.STREAMS_WRITE);
+        MqttStorage storage = new MqttStorage(jetStream, account);
         JsonNode queue = info(storage, MqttStreams.QUEUE);
-        QueueSettings before = QueueSettings.of(queue);
+        QueueSettings before = QueueSettings.of(queue, limits);
         Etags.check(ifMatch, before.etag());
-        QueueSettings after = before.patched(body.object(), patch);
+        QueueSettings after = before.patched(body.object(), patch, QueueSettings.defaults(queue, limits));
         if (dryRun) {
             Outcome<QueueSettings> outcome = Outcome.changed(before, after);
             long excess = queue.at("/state/bytes").asLong() - after.queueMaxBytes();
             return DryRuns.answer(dryRuns.view(
-                    excess > 0
+                    excess > 0 && after.queueDiscard().equals("old")
                             ? outcome.affecting(Map.of("bytes", excess))
                                     .warning("The oldest queued messages are dropped.")
                             : outcome));
         }
-        // A small account's queue starts below the default size, so a given size counts even if it equals the default.
+        // The default can change until the queue exists, so a given size counts even if it equals the default.
         if (!after.equals(before) || (queue.isMissingNode() && patch.queueMaxBytes() != null)) {
             Long maxBytes = body.object().has("queue_max_bytes") ? after.queueMaxBytes() : null;
             audit.around(
@@ -160,7 +178,7 @@ public class MqttResource {
                     Map.of("patch", body.object()),
                     () -> storage.configureQueue(maxBytes, after.queueDiscard()));
         }
-        return Etags.ok(status(storage));
+        return Etags.ok(status(storage, limits));
     }
 
     @DELETE
@@ -176,8 +194,9 @@ public class MqttResource {
             @PathParam("account") String account,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun) {
-        MqttStorage storage = storage(account, Permission.STREAMS_WRITE);
-        MqttStatus status = status(storage);
+        AccountLimits limits = requireAccess(account, Permission.STREAMS_WRITE);
+        MqttStorage storage = new MqttStorage(jetStream, account);
+        MqttStatus status = status(storage, limits);
         Etags.require(ifMatch, status.etag());
         Map<String, Object> affected = Map.of(
                 "consumers",
@@ -198,16 +217,15 @@ public class MqttResource {
         return "/v1/accounts/" + account + "/mqtt";
     }
 
-    private MqttStorage storage(String account, Permission permission) {
-        access.require(account, permission);
-        return new MqttStorage(jetStream, account);
+    private AccountLimits requireAccess(String account, Permission permission) {
+        return access.require(account, permission, (_, row) -> accounts.limits(row));
     }
 
-    private static MqttStatus status(MqttStorage storage) {
+    private static MqttStatus status(MqttStorage storage, AccountLimits limits) {
         JsonNode queue = info(storage, MqttStreams.QUEUE);
         JsonNode retained = info(storage, MqttStreams.RETAINED);
         JsonNode counts = storage.counts();
-        QueueSettings settings = QueueSettings.of(queue);
+        QueueSettings settings = QueueSettings.of(queue, limits);
         return new MqttStatus(
                 !queue.isMissingNode(),
                 counts.path("sessions").asLong(),

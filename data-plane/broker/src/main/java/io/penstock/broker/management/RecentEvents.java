@@ -73,8 +73,12 @@ final class RecentEvents implements BrokerEvents {
 
     @Override
     public void refused(Account account, Connection connection, String error) {
-        if (error.regionMatches(true, 0, "maximum", 0, "maximum".length())) {
+        if (error.regionMatches(true, 0, "maximum", 0, "maximum".length())
+                || error.startsWith(ClosedReason.MQTT_LIMIT_EXCEEDED.text())) {
             add(account, connection, Kind.LIMIT, error);
+        } else if (error.startsWith(ClosedReason.MQTT_STORAGE_UNAVAILABLE.text())
+                || error.startsWith(ClosedReason.KICKED.text())) {
+            add(account, connection, Kind.DISCONNECT, error);
         } else {
             add(account, connection, connection.account() == null ? Kind.LOGIN : Kind.PERMISSION, error);
         }

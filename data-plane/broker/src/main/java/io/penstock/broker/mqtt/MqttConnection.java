@@ -314,7 +314,7 @@ public final class MqttConnection extends UserConnection {
         }
         log("closing: {}", refusal.text());
         if (isConnected() && refusal.reason() != Reason.TAKEN_OVER) {
-            refuse("MQTT: " + refusal.text());
+            refuse(refusal.reason().closedReason().text() + ": " + refusal.text());
         }
         closeOnLoop(refusal.reason().closedReason(), lastPacket(refusal));
     }

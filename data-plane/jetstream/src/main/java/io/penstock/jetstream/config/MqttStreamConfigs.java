@@ -8,8 +8,6 @@ import io.penstock.protocol.mqtt.MqttStreams;
 
 /** The configurations with which the MQTT streams are created. */
 public final class MqttStreamConfigs {
-    private static final int MAX_DEFAULT_REPLICAS = 3;
-
     private MqttStreamConfigs() {}
 
     /**
@@ -38,18 +36,18 @@ public final class MqttStreamConfigs {
         if (configured > 0) {
             return configured;
         }
-        int replicas = Math.min(nodes, Math.max(MAX_DEFAULT_REPLICAS, limits.minReplicas()));
+        int replicas = Math.min(nodes, Math.max(MqttStreams.MAX_DEFAULT_REPLICAS, limits.minReplicas()));
         while (replicas > 1 && !limits.tiers().isEmpty() && !limits.tiers().containsKey("R" + replicas)) {
             replicas--;
         }
         return replicas;
     }
 
-    /** At most half of the account's storage, so that an absent device fills the queue before it fills the account. */
     private static long queueBytes(JetStreamLimits all, int replicas) {
         JetStreamLimits limits = all.tiers().getOrDefault("R" + replicas, all);
-        long half = limits.storageBytes() / 2 / (all.tiers().isEmpty() ? replicas : 1);
-        long bytes = half > 0 ? Math.min(half, MqttStreams.DEFAULT_QUEUE_BYTES) : MqttStreams.DEFAULT_QUEUE_BYTES;
-        return limits.storageMaxStreamBytes() > 0 ? Math.min(bytes, limits.storageMaxStreamBytes()) : bytes;
+        return MqttStreams.defaultQueueBytes(
+                limits.storageBytes(),
+                limits.storageMaxStreamBytes(),
+                all.tiers().isEmpty() ? replicas : 1);
     }
 }

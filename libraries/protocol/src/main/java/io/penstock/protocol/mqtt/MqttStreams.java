@@ -14,9 +14,22 @@ public final class MqttStreams {
     public static final List<String> NAMES = List.of(QUEUE, RETAINED);
 
     public static final long DEFAULT_QUEUE_BYTES = 256L << 20;
+    public static final int MAX_DEFAULT_REPLICAS = 3;
     public static final int MAX_RETAINED_TOPICS = 100_000;
 
     private MqttStreams() {}
+
+    /**
+     * At most half of the account's storage, so that an absent device fills the queue before it fills the account.
+     *
+     * @param storageBytes the account's limit; not positive if it has none, like {@code maxStreamBytes}
+     * @param countedReplicas how often a stored byte counts towards that limit
+     */
+    public static long defaultQueueBytes(long storageBytes, long maxStreamBytes, int countedReplicas) {
+        long half = storageBytes / 2 / countedReplicas;
+        long bytes = half > 0 ? Math.min(half, DEFAULT_QUEUE_BYTES) : DEFAULT_QUEUE_BYTES;
+        return maxStreamBytes > 0 ? Math.min(bytes, maxStreamBytes) : bytes;
+    }
 
     /** @param name a stream's name, or null */
     public static boolean isMqtt(String name) {
