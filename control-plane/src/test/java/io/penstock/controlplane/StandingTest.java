@@ -127,6 +127,10 @@ class StandingTest extends PlanTest {
         ResourceSeeds.add(tenant, bean(TestingBroker.class), ids);
         Map<String, String> named = Map.of("name", "n");
         ids.put("site", api.post(tenant.accountPath() + "/edge-sites", named).text("id"));
+        Map<String, Object> device = Map.of("name", "d", "publish", List.of("a/#"));
+        ids.put(
+                "device",
+                api.post(tenant.accountPath() + "/mqtt/devices", device).text("device.id"));
         ids.put("rule", api.post(tenant.accountPath() + "/alert-rules", named).text("id"));
         tenant.token("viewer", "*");
         ids.put("service_account", api.get(org + "/service-accounts").text("data.0.id"));
