@@ -35,7 +35,7 @@ class ConnectorRegionsTest {
         if (key.equals("penstock.regions")) {
             return List.of("east", "west");
         }
-        return key.endsWith("urls") ? List.of("nats://broker.test:4222") : List.of();
+        return key.endsWith("urls") && !key.endsWith("mqtt-urls") ? List.of("nats://broker.test:4222") : List.of();
     });
 
     private final Heartbeats heartbeats = new Heartbeats(
