@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.OpenRegions;
-import io.penstock.broker.mqtt.port.Queued;
 import io.penstock.broker.mqtt.port.Result;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -147,29 +146,6 @@ class MqttLinkTest {
 
         assertThat(connect(cluster, "n1", "a").ended).isNull();
         assertThat(queue(cluster).machine().config().numReplicas()).isEqualTo(3);
-    }
-
-    @Test
-    void aNodeWithOutdatedMetadataLearnsOfAStreamFromTheQueue() {
-        TestingMembers cluster = new TestingMembers(7, 3, 3, "");
-        cluster.awaitGroups(3);
-        TestingAttachment device = connect(cluster, "n3", "a");
-        cluster.nodes.isolate("n3");
-        cluster.nodes.run(30 * SECOND);
-        cluster.create("S", 3, "");
-        cluster.nodes.run(SECOND);
-        String subject = queue(cluster)
-                .group()
-                .assignments()
-                .get("A", "S")
-                .config()
-                .subjects()
-                .getFirst()
-                .replace('>', 'a');
-
-        assertThat(device.session.hasStream(subject)).isFalse();
-        assertThat(device.<Queued>result(done -> device.session.publish(message(subject, "x"), 1, 1, done)))
-                .isEqualTo(new Result.Done<>(new Queued(false, null, true)));
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.penstock.broker.mqtt.port.Result;
 import io.penstock.broker.mqtt.port.RetainedPage;
 import io.penstock.broker.mqtt.port.SessionListener;
 import io.penstock.broker.mqtt.port.TopicSubscription;
+import io.penstock.broker.mqtt.port.Will;
 import io.penstock.broker.options.MqttOptions;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.mqtt.node.NodeSessions;
@@ -32,9 +33,13 @@ final class TestingAttachment implements SessionListener {
     private boolean attached;
 
     TestingAttachment(GroupHosts hosts, LongConsumer passTime, String clientId) {
+        this(hosts, passTime, clientId, null);
+    }
+
+    TestingAttachment(GroupHosts hosts, LongConsumer passTime, String clientId, Will will) {
         this.passTime = passTime;
         this.session = new NodeSessions(hosts, () -> MqttOptions.plain("", 0), _ -> -1)
-                .attach("A", new Attach(clientId, false, 3_600, 16, null), this);
+                .attach("A", new Attach(clientId, false, 3_600, 16, will), this);
         await(() -> attached || ended != null);
     }
 

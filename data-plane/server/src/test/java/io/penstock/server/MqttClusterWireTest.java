@@ -90,6 +90,23 @@ class MqttClusterWireTest extends MqttCases {
     }
 
     @Test
+    void aNewStreamDecidesTheAnswerToPublishesAndSends() throws Exception {
+        connect();
+        int leader = queueLeader(0, 1, 2);
+        Connection nats = natsAt(leader);
+        MqttWireClient device = at(leader, anyId());
+        String large = "x".repeat(2_000);
+        assertThat(device.publish("fresh/a", large, 1)).isZero();
+
+        addStream(nats, "fresh", "\"num_replicas\":3,\"max_msg_size\":1000");
+        assertThat(device.publish("fresh/a", large, 1)).isEqualTo(0x83);
+        assertThat(request(nats, "$MQTT.send.fresh.a", large)
+                        .at("/error/err_code")
+                        .asInt())
+                .isEqualTo(10054);
+    }
+
+    @Test
     void revocationClosesTheConnectionAndDropsItsWill() {
         NKeyPair user = NKeyPair.generate(KeyType.USER, RANDOM);
         Connect device = id("revoked").login("any", identities.bearer(user)).will(Publish.of("revoked", "will", 1));

@@ -17,6 +17,7 @@ public final class Accounts {
 
     private final JetStreamOptions options;
     private final ConcurrentSkipListMap<String, Account> accounts = new ConcurrentSkipListMap<>();
+    private final CatalogView catalog;
     private final MemoryLedger memory;
     private final BatchRoom batches;
     private final AtomicLong inMemory = new AtomicLong();
@@ -26,7 +27,8 @@ public final class Accounts {
     private volatile BiConsumer<String, String> streamWatcher = (account, stream) -> {};
     private volatile boolean regionsInSync = true;
 
-    public Accounts(JetStreamOptions options) {
+    public Accounts(JetStreamOptions options, CatalogView catalog) {
+        this.catalog = catalog;
         this.options = options;
         this.memory = new MemoryLedger(options.memoryBudget());
         this.batches = new BatchRoom(null, options.batches().maxTotalBytes());
@@ -45,6 +47,10 @@ public final class Accounts {
     /** By name. */
     public Collection<Account> all() {
         return accounts.values();
+    }
+
+    public CatalogView catalog() {
+        return catalog;
     }
 
     public MemoryLedger memory() {

@@ -61,7 +61,7 @@ public final class GroupHosts {
             Executor remote,
             Executor schemas,
             Supplier<ApiHandler> api) {
-        this.accounts = new Accounts(options);
+        this.accounts = new Accounts(options, new NodeCatalogView(this));
         this.groups = new GroupRegistry(options.serverName(), new SoloGroups(clustered ? () -> {} : this::serveAlone));
         this.census = new LoopCensus(this);
         RemoteLanes lanes = new RemoteLanes(remote);

@@ -4,6 +4,7 @@ import io.penstock.jetstream.backup.RestoreTarget;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.function.Consumer;
 
 /**
  * Knows all streams of the accounts, and answers the requests that no stream's leader on this node answers. One
@@ -34,6 +35,16 @@ public interface StreamCatalog {
     /** The account's stream, on any node, that takes messages of this subject, or null. Any thread. */
     default StreamConfig streamFor(String account, String subject) {
         return null;
+    }
+
+    /** Tells {@code done} true once this node has all changes that its region answered before the call, or false. */
+    default void catchUp(Consumer<Boolean> done) {
+        done.accept(true);
+    }
+
+    /** As {@link #catchUp}, and for the account's other regions too. */
+    default void catchUpEverywhere(HostedAccount account, Consumer<Boolean> done) {
+        catchUp(done);
     }
 
     /** A request has arrived, whichever loop or node is to answer it. */

@@ -85,7 +85,12 @@ final class Announcer implements OwnStreams.Watcher {
         replaced();
         rpc.serve(READ, ChangeLog.Position.class, (read, reply) -> {
             if (serves()) {
-                reply.accept(log.after(read));
+                // A stream's leader may have applied and answered a change before this node has.
+                control.hosts().catalog().catchUp(current -> {
+                    if (current && serves()) {
+                        reply.accept(log.after(read));
+                    }
+                });
             }
         });
     }

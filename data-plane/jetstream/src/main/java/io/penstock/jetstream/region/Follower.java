@@ -67,6 +67,11 @@ final class Follower {
         return inSync;
     }
 
+    /** Whether the region has been silent for 4 s. A gateway that has just closed, or not opened yet, is not enough. */
+    boolean isSilent() {
+        return silentTicks >= MAX_SILENT_TICKS;
+    }
+
     void connected(boolean now) {
         silentTicks = now && !connected ? 0 : silentTicks;
         connected = now;

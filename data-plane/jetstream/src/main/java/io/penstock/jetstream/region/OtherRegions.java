@@ -147,6 +147,38 @@ final class OtherRegions {
                 .toList();
     }
 
+    /**
+     * As {@link #sync}, and tells whether every region answered. A silent region is left out if the account's claims do
+     * not name it and the account has no known stream there.
+     */
+    void catchUp(HostedAccount account, Consumer<Boolean> done) {
+        if (account.limits() == null) {
+            done.accept(false);
+            return;
+        }
+        List<String> named = account.limits().regions().names();
+        boolean[] current = {named.stream().allMatch(this::isKnown)};
+        Countdown all = new Countdown(() -> done.accept(current[0]));
+        for (String region : of(account)) {
+            Follower follower = followers.get(region);
+            if (!follower.isSilent()
+                    || !named.isEmpty()
+                    || account.context().remote().hasStreamsIn(region)) {
+                Runnable part = all.part();
+                follower.sync(() -> {
+                    current[0] &= follower.inSync();
+                    part.run();
+                });
+            }
+        }
+        all.start();
+    }
+
+    private boolean isKnown(String region) {
+        return region.equalsIgnoreCase(control.options().region())
+                || names().stream().anyMatch(region::equalsIgnoreCase);
+    }
+
     /** As {@link Follower#sync}, for all regions of an account. {@code done} may run before this returns. */
     void sync(HostedAccount account, Runnable done) {
         Countdown all = new Countdown(done);

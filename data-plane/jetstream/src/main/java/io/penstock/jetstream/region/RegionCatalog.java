@@ -11,6 +11,7 @@ import io.penstock.jetstream.consumer.deadletter.LetterCalls;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.ApiSubjects;
 import io.penstock.jetstream.host.CallScope;
+import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.OwnStreams;
 import io.penstock.jetstream.host.StreamCatalog;
 import io.penstock.protocol.Subjects;
@@ -139,6 +140,22 @@ final class RegionCatalog implements StreamCatalog {
     @Override
     public RestoreTarget restore(ApiCall call, StreamConfig asked) {
         return local.restore(call, asked);
+    }
+
+    @Override
+    public void catchUp(Consumer<Boolean> done) {
+        local.catchUp(done);
+    }
+
+    @Override
+    public void catchUpEverywhere(HostedAccount account, Consumer<Boolean> done) {
+        local.catchUp(current -> {
+            if (current && account.context().spansRegions()) {
+                others.catchUp(account, done);
+            } else {
+                done.accept(current);
+            }
+        });
     }
 
     @Override

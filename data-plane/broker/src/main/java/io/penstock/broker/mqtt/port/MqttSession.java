@@ -29,8 +29,8 @@ public interface MqttSession {
     void readRetained(String pattern, RetainedPage.Cursor from, Consumer<Result<RetainedPage>> done);
 
     /**
-     * Whether a stream of the tenant takes this subject and acknowledges publishes, even if it has no leader now. Called
-     * for each publish at QoS 1 or 2.
+     * Whether this node knows of a stream that takes this subject and acknowledges publishes, even without a leader.
+     * Called for each publish at QoS 1 or 2.
      */
     boolean hasStream(String subject);
 

@@ -101,6 +101,11 @@ public final class StandaloneCatalog implements StreamCatalog {
     }
 
     @Override
+    public void catchUp(Consumer<Boolean> done) {
+        done.accept(hosts.groups().solo().leading());
+    }
+
+    @Override
     public StreamConfig streamFor(String account, String subject) {
         StreamDirectory directory = hosts.accounts().get(account).directory();
         String name = directory.overlapping(subject, "");

@@ -11,6 +11,7 @@ import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.Locale;
+import java.util.function.Consumer;
 
 /**
  * The streams of a cluster, as its metadata has them. The metadata leader answers requests that list or change streams;
@@ -23,6 +24,7 @@ public final class ClusterCatalog implements StreamCatalog {
     private final AccountInfo info;
     private final ClusterChanges changes;
     private final RequestTakeover takeover;
+    private final MetadataReads reads;
 
     public ClusterCatalog(
             MetaMachine machine,
@@ -37,6 +39,7 @@ public final class ClusterCatalog implements StreamCatalog {
         this.info = info;
         this.changes = changes;
         this.takeover = takeover;
+        this.reads = new MetadataReads(machine);
     }
 
     @Override
@@ -107,6 +110,11 @@ public final class ClusterCatalog implements StreamCatalog {
     @Override
     public RestoreTarget restore(ApiCall call, StreamConfig asked) {
         return changes.restore(call.account(), asked);
+    }
+
+    @Override
+    public void catchUp(Consumer<Boolean> done) {
+        reads.catchUp(done);
     }
 
     @Override

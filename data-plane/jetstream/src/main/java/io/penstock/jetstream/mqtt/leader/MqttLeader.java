@@ -19,6 +19,7 @@ public final class MqttLeader implements StreamFeature {
             Connections connections,
             LinkServer links,
             Sends sends,
+            Wills wills,
             RetainedClient retained) {}
 
     private final StreamLeader stream;
@@ -66,9 +67,9 @@ public final class MqttLeader implements StreamFeature {
         Expiries expiries = new Expiries(queue, wills);
         Connections connections = new Connections(queue, watches, wills, expiries);
         Nodes nodes = new Nodes(queue, connections);
-        run = new Run(queue, watches, connections, new LinkServer(stream, nodes), new Sends(queue), retained);
+        run = new Run(queue, watches, connections, new LinkServer(stream, nodes), new Sends(queue), wills, retained);
         nodes.start();
-        wills.wake();
+        wills.start();
         expiries.schedule();
         run.links.start();
         run.sends.start();
@@ -81,6 +82,7 @@ public final class MqttLeader implements StreamFeature {
             run.queue.close();
             run.links.stop();
             run.sends.stop();
+            run.wills.stop();
             run.retained.close();
             run = null;
         }

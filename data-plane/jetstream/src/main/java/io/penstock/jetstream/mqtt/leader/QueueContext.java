@@ -69,7 +69,7 @@ final class QueueContext {
         return stream.machine().created() * 31 + account().name().hashCode();
     }
 
-    /** Whether a stream of this cluster acknowledges the subject. A publisher's node may not have heard of it yet. */
+    /** Whether a stream of this cluster acknowledges the subject. Only nodes of the previous release use it. */
     boolean hasStream(String subject) {
         Assignments cluster = stream.group().assignments();
         StreamAssignment taking =
@@ -131,12 +131,12 @@ final class QueueContext {
     }
 
     /** Routes a message to live subscribers and the tenant's streams. Sessions skip it if it was queued for them. */
-    void route(MqttMessage message, boolean queued) {
+    void route(MqttMessage message, boolean queued, String reply) {
         byte[] headers = queued
                 ? HeaderEdits.set(
                         message.headers(), MqttHeaders.QUEUED, MqttHeaders.queuedMark(id(), message.subject()))
                 : message.headers();
-        account().send(message.subject(), null, headers, message.payload());
+        account().send(message.subject(), reply, headers, message.payload());
     }
 
     /** Runs an action after a delay, and returns what cancels it. */

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /** Publishes at QoS 1 what NATS clients send to {@code $MQTT.send.<subject>}, and answers as a stream does. */
 final class Sends {
@@ -46,11 +47,13 @@ final class Sends {
     private final Interest interest;
     private final Ingest ingest;
     private final PubAcks acks;
+    private final LiveCopies copies;
     /** Refusals that no sender has heard of and the log does not have yet. Any thread adds to it. */
     private final AtomicLong uncounted = new AtomicLong();
 
     Sends(QueueContext queue) {
         this.queue = queue;
+        this.copies = new LiveCopies(queue);
         this.loop = queue.stream().group().loop();
         this.interest = new Interest(queue.account());
         this.ingest = queue.stream().ingest();
@@ -59,10 +62,12 @@ final class Sends {
     }
 
     void start() {
+        copies.start();
         interest.only(Map.of(PREFIX + ">", this::receive));
     }
 
     void stop() {
+        copies.stop();
         interest.none();
     }
 
@@ -94,19 +99,41 @@ final class Sends {
             refuse(reply, new ApiError(400, JsError.BAD_REQUEST.code(), problem));
             return;
         }
+        if (reply != null && copies.isFull()) {
+            refuse(reply, JsError.STREAM_TOO_MANY_REQUESTS.of());
+            return;
+        }
         MqttMessage message = new MqttMessage(sent.subject(), headers(sent.headers()), sent.payload());
         queue.write(message, outcome -> {
             if (outcome instanceof MqttOutcome.Published(long sequence, boolean duplicate)) {
-                if (!duplicate) {
-                    queue.route(local(message), true);
-                }
                 if (reply != null) {
-                    queue.account().send(reply, null, Headers.NONE, acks.accepted(sequence, duplicate));
+                    routeAndAnswer(local(message), reply, sequence, duplicate);
+                } else if (!duplicate) {
+                    queue.route(local(message), true, null);
                 }
             } else if (outcome instanceof MqttOutcome.Refused(ApiError error)) {
                 refuse(reply, error);
             }
         });
+    }
+
+    private void routeAndAnswer(MqttMessage message, String reply, long sequence, boolean duplicate) {
+        Runnable release = copies.hold(
+                reply.length() + (duplicate ? message.size() : message.subject().length()));
+        Consumer<ApiError> answer = error -> {
+            release.run();
+            if (error == null) {
+                queue.account().send(reply, null, Headers.NONE, acks.accepted(sequence, duplicate));
+            } else {
+                refuse(reply, error);
+            }
+        };
+        if (duplicate) {
+            // The first attempt may have reached only the queue.
+            copies.repeat(message, answer);
+        } else {
+            copies.route(message, true, answer);
+        }
     }
 
     private static MqttMessage local(MqttMessage message) {

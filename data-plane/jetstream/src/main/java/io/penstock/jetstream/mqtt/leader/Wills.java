@@ -11,15 +11,18 @@ import io.penstock.jetstream.state.mqtt.MqttDueWill;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
 import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.mqtt.MqttHeaders;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 
-/** Publishes due wills at least once: retains, queues and routes each, and only then removes it from the state. */
+/** Publishes due wills at least once: each stays in the state until it is retained, queued, routed and stored. */
 final class Wills extends QueueTask {
     private static final int MAX_ACTIVE = 256;
     private static final int MAX_ACTIVE_BYTES = 1 << 20;
     private static final int MAX_RETAIN_ATTEMPTS = 5;
+    private static final int MAX_STREAM_ATTEMPTS = 9;
     private static final long RETRY_NANOS = 1_000_000_000L;
     private static final long MAX_ATTACH_WAIT_NANOS = 2_000_000_000L;
 
@@ -27,6 +30,7 @@ final class Wills extends QueueTask {
 
     private final QueueContext queue;
     private final RetainedClient retained;
+    private final LiveCopies copies;
     /** Each with what cancels its time limit. */
     private final LinkedHashMap<Follower, Runnable> followers = new LinkedHashMap<>();
 
@@ -38,6 +42,16 @@ final class Wills extends QueueTask {
         super(queue.stream());
         this.queue = queue;
         this.retained = retained;
+        this.copies = new LiveCopies(queue);
+    }
+
+    void start() {
+        copies.start();
+        wake();
+    }
+
+    void stop() {
+        copies.stop();
     }
 
     /** Runs an action once the wills that were due before a session's epoch began are published, or take too long. */
@@ -73,10 +87,14 @@ final class Wills extends QueueTask {
             allowance.spend(8);
         }
         Iterator<MqttDueWill> wills = queue.table().dueWills().iterator();
-        while (allowance.remains() && active < MAX_ACTIVE && activeBytes < MAX_ACTIVE_BYTES && wills.hasNext()) {
+        while (allowance.remains()
+                && active < MAX_ACTIVE
+                && activeBytes < MAX_ACTIVE_BYTES
+                && !copies.isFull()
+                && wills.hasNext()) {
             MqttDueWill due = wills.next();
             if (due.id() > lastStarted) {
-                start(due);
+                begin(due);
                 allowance.delivered(due.message().length);
             }
         }
@@ -85,7 +103,7 @@ final class Wills extends QueueTask {
         }
     }
 
-    private void start(MqttDueWill due) {
+    private void begin(MqttDueWill due) {
         lastStarted = due.id();
         active++;
         activeBytes += due.message().length;
@@ -119,12 +137,13 @@ final class Wills extends QueueTask {
 
     private void enqueue(MqttDueWill due, Will will, MqttMessage message) {
         if (will.qos() == 0) {
-            finish(due, message, false);
+            queue.route(message, false, null);
+            finish(due, () -> deactivate(due));
             return;
         }
         MqttMessage live = with(message, "Nats-Msg-Id", "mqtt-" + Long.toHexString(queue.id()) + "-will-" + due.id());
         if (due.sequence() != 0) {
-            finish(due, live, true);
+            route(due, live, true);
             return;
         }
         MqttRecord.Message stored = MqttRecord.Message.of(message.subject(), message.headers(), message.payload());
@@ -133,17 +152,48 @@ final class Wills extends QueueTask {
             if (refused) {
                 queue.countDropped(MqttDrop.PUBLISH_LIMIT, 1);
             }
-            finish(due, live, !refused);
+            route(due, live, !refused);
         });
     }
 
-    private void finish(MqttDueWill due, MqttMessage message, boolean queued) {
-        queue.route(message, queued);
+    /** A will that waits for the tenant's stream makes room for the next, whose subscribers need not wait too. */
+    private void route(MqttDueWill due, MqttMessage message, boolean queued) {
+        Runnable release = copies.hold(message.size());
+        deactivate(due);
+        wake();
+        Runnable done = () -> finish(due, release);
+        copies.route(message, queued, error -> routed(message, 1, error, done));
+    }
+
+    private void routed(MqttMessage message, int attempt, ApiError error, Runnable done) {
+        if (error != null && isTemporary(error) && attempt < MAX_STREAM_ATTEMPTS) {
+            queue.later(
+                    RETRY_NANOS << (attempt - 1),
+                    () -> copies.repeat(message, next -> routed(message, attempt + 1, next, done)));
+            return;
+        }
+        if (error != null && !error.equals(LiveCopies.NO_CATALOG)) {
+            queue.countDropped(MqttDrop.PUBLISH_REJECTED, 1);
+        }
+        done.run();
+    }
+
+    /** A full stream also answers 503, but stays full. */
+    private static boolean isTemporary(ApiError error) {
+        return error.errCode() != JsError.STREAM_STORE_FAILED.code()
+                && (error.code() >= 500 || error.code() == 429 || error.code() == 409);
+    }
+
+    private void finish(MqttDueWill due, Runnable release) {
         queue.propose(new MqttRecord.WillDone(due.id()), _ -> {
-            active--;
-            activeBytes -= due.message().length;
+            release.run();
             wake();
         });
+    }
+
+    private void deactivate(MqttDueWill due) {
+        active--;
+        activeBytes -= due.message().length;
     }
 
     private static MqttMessage with(MqttMessage message, String header, String value) {

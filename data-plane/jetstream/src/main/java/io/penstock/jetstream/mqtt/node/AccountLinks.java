@@ -1,11 +1,11 @@
 package io.penstock.jetstream.mqtt.node;
 
-import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.mqtt.port.Failure;
 import io.penstock.broker.mqtt.port.Loss;
 import io.penstock.broker.options.MqttOptions;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.Account;
+import io.penstock.jetstream.account.StreamFinder;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
@@ -13,9 +13,7 @@ import io.penstock.jetstream.mqtt.link.LinkClient;
 import io.penstock.jetstream.mqtt.retained.RetainedClient;
 import io.penstock.jetstream.mqtt.wire.Push;
 import io.penstock.jetstream.mqtt.wire.Request;
-import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteReader;
-import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -50,9 +48,10 @@ final class AccountLinks implements LinkClient.Listener {
     /** What the leader has not been told yet, by {@link Loss}. */
     private final AtomicLongArray losses = new AtomicLongArray(Loss.values().length);
 
-    /** These four are made on the loop, before any other task of this object runs. */
+    /** These are made on the loop, before any other task of this object runs. */
     private LinkClient queue;
 
+    private StreamFinder streams;
     private RetainedClient retained;
     private StreamCreation creation;
     private ReplicaGrowth growth;
@@ -72,6 +71,7 @@ final class AccountLinks implements LinkClient.Listener {
         creation = new StreamCreation(hosted, () -> options.get().streamReplicas(), this::refuseConnecting);
         growth = new ReplicaGrowth(hosted, () -> options.get().streamReplicas());
         queue = new LinkClient(hosted.context(), MqttStreams.QUEUE, this);
+        streams = new StreamFinder(hosted.context());
         retained = new RetainedClient(hosted.context(), this::createRetained);
     }
 
@@ -153,16 +153,11 @@ final class AccountLinks implements LinkClient.Listener {
 
     /** Whether a stream in any region acknowledges publishes on this subject. Any thread. */
     boolean hasStream(String subject) {
-        String text = Subjects.toUtf8(subject);
-        StreamConfig stream = hosts.catalog().streamFor(account.name(), text);
-        JetStreamLimits limits = account.access().limits();
-        if (stream == null
-                && host.context().regional()
-                && limits != null
-                && !limits.regions().local()) {
-            stream = account.remote().taking(text);
-        }
-        return stream != null && !stream.noAck();
+        return hosts.accounts().catalog().acknowledges(account, subject);
+    }
+
+    StreamFinder streams() {
+        return streams;
     }
 
     boolean hasJetStream() {

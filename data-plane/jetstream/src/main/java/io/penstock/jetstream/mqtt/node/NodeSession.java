@@ -11,6 +11,7 @@ import io.penstock.broker.mqtt.port.Result;
 import io.penstock.broker.mqtt.port.RetainedPage;
 import io.penstock.broker.mqtt.port.SessionListener;
 import io.penstock.broker.mqtt.port.TopicSubscription;
+import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.mqtt.retained.RetainedClient;
 import io.penstock.jetstream.mqtt.wire.OpenDeliveries;
 import io.penstock.jetstream.mqtt.wire.Push;
@@ -20,13 +21,17 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.mqtt.MqttHeaders;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** One connection's requests to its session. The port's methods hand their work to the links' loop, which owns the state. */
 final class NodeSession implements MqttSession, AccountLinks.Member {
     private static final String NO_LEADER = "the account's MQTT streams do not answer";
+    private static final String NO_CATALOG =
+            "cannot tell whether a stream takes this topic: the cluster or one of the account's regions does not answer";
 
     /** For requests that must arrive, however long the queue has no leader. Open deliveries bound their number. */
     private static final long NO_TIMEOUT = Long.MAX_VALUE / 4;
@@ -49,6 +54,8 @@ final class NodeSession implements MqttSession, AccountLinks.Member {
 
     /** Without the will, which only the leader keeps. */
     private final Attach attach;
+
+    private final Set<OpenPublish> findingStream = new HashSet<>();
 
     private State state = State.CONNECTING;
     private long publishes;
@@ -125,6 +132,7 @@ final class NodeSession implements MqttSession, AccountLinks.Member {
     }
 
     private void close() {
+        List.copyOf(findingStream).forEach(OpenPublish::stopFinding);
         state = state == State.ATTACHED || state == State.DETACHING ? State.DETACHING : State.ENDED;
     }
 
@@ -187,7 +195,9 @@ final class NodeSession implements MqttSession, AccountLinks.Member {
                 end(Failure.LIMIT, "too many of the account's publishes wait to be stored");
             } else {
                 Request request = new Request.Publish(connection, ++publishes, qos, packetId, message);
-                call(request, reply -> ((Reply.Published) reply).queued(), done);
+                OpenPublish publish = new OpenPublish(done);
+                call(request, reply -> ((Reply.Published) reply).queued(), publish::queued);
+                publish.findStream(message.subject());
             }
         });
     }
@@ -284,5 +294,63 @@ final class NodeSession implements MqttSession, AccountLinks.Member {
                 links.remove(connection);
             });
         });
+    }
+
+    /** Joins the queue's answer to a publish with the search for the tenant's stream, which runs at the same time. */
+    private final class OpenPublish {
+        private final Consumer<Result<Queued>> done;
+        private Runnable cancel;
+        private GroupLoop.Timer timeout;
+
+        /** Each is null until it is known. */
+        private Queued queued;
+
+        private Boolean hasStream;
+
+        OpenPublish(Consumer<Result<Queued>> done) {
+            this.done = done;
+        }
+
+        void findStream(String subject) {
+            cancel = links.streams().find(subject, found -> {
+                hasStream = found;
+                stopFinding();
+                finishIfComplete();
+            });
+            if (hasStream == null) {
+                findingStream.add(this);
+            }
+        }
+
+        void queued(Result<Queued> result) {
+            if (!(result instanceof Result.Done<Queued>(Queued value))) {
+                stopFinding();
+                done.accept(result);
+                return;
+            }
+            queued = value;
+            if (findingStream.contains(this)) {
+                timeout = links.loop().schedule(links.timeoutNanos(), () -> {
+                    timedOut = true;
+                    end(Failure.UNAVAILABLE, NO_CATALOG);
+                });
+            }
+            finishIfComplete();
+        }
+
+        private void finishIfComplete() {
+            if (queued != null && hasStream != null) {
+                done.accept(new Result.Done<>(new Queued(queued.repeated(), queued.messageId(), hasStream)));
+            }
+        }
+
+        void stopFinding() {
+            if (findingStream.remove(this)) {
+                cancel.run();
+            }
+            if (timeout != null) {
+                timeout.cancel();
+            }
+        }
     }
 }
