@@ -7,6 +7,7 @@ import io.penstock.jetstream.api.cluster.BalancerApi;
 import io.penstock.jetstream.api.cluster.ClusterCatalog;
 import io.penstock.jetstream.api.cluster.ClusterChanges;
 import io.penstock.jetstream.api.cluster.LeaderRouting;
+import io.penstock.jetstream.api.cluster.MetadataReads;
 import io.penstock.jetstream.api.cluster.RequestTakeover;
 import io.penstock.jetstream.api.cluster.StreamLists;
 import io.penstock.jetstream.api.cluster.SystemApi;
@@ -32,7 +33,8 @@ record ClusterApiWiring(ClusterCatalog catalog, SystemApi system, Adoption adopt
                 lists,
                 new AccountInfo(settings.name(), machine, rpc, parts.statuses(), parts.usage(), parts.meter()),
                 new ClusterChanges(hosts, machine, parts.placer(), lists, queue),
-                takeover);
+                takeover,
+                new MetadataReads(machine, rpc));
         return new ClusterApiWiring(
                 catalog,
                 new SystemApi(

@@ -32,14 +32,15 @@ public final class ClusterCatalog implements StreamCatalog {
             StreamLists lists,
             AccountInfo info,
             ClusterChanges changes,
-            RequestTakeover takeover) {
+            RequestTakeover takeover,
+            MetadataReads reads) {
         this.machine = machine;
         this.routing = routing;
         this.lists = lists;
         this.info = info;
         this.changes = changes;
         this.takeover = takeover;
-        this.reads = new MetadataReads(machine);
+        this.reads = reads;
     }
 
     @Override

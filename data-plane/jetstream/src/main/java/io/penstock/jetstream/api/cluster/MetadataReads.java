@@ -1,12 +1,18 @@
 package io.penstock.jetstream.api.cluster;
 
 import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.rpc.PeerRequest;
+import io.penstock.jetstream.cluster.rpc.PeerRpc;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Shares Raft read index requests among callers, so that a node has one under way at most. Owned by the control loop. */
-final class MetadataReads {
+/** Confirms that this node has all committed metadata. Callers share one request at a time. Owned by the control loop. */
+public final class MetadataReads {
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
+
+    private final PeerRpc rpc;
     private final MetaMachine machine;
 
     /** These came after the current request began, so they need the next one. */
@@ -14,17 +20,19 @@ final class MetadataReads {
 
     private boolean reading;
 
-    MetadataReads(MetaMachine machine) {
+    public MetadataReads(MetaMachine machine, PeerRpc rpc) {
         this.machine = machine;
+        this.rpc = rpc;
+        rpc.onRequest(PeerRequest.LastIndex.class, (_, _, reply) -> {
+            boolean lease = machine.sure();
+            reply.accept(
+                    new PeerRequest.LastIndexReply(lease, lease ? machine.log().lastIndex() : 0));
+        });
     }
 
     void catchUp(Consumer<Boolean> done) {
-        if (machine.started()) {
-            waiting.add(done);
-            read();
-        } else {
-            done.accept(false);
-        }
+        waiting.add(done);
+        read();
     }
 
     private void read() {
@@ -34,10 +42,25 @@ final class MetadataReads {
         reading = true;
         List<Consumer<Boolean>> served = List.copyOf(waiting);
         waiting.clear();
-        var _ = machine.log().readIndex().whenComplete((_, failure) -> {
+        confirm(current -> {
             reading = false;
             read();
-            served.forEach(done -> done.accept(failure == null));
+            served.forEach(done -> done.accept(current));
+        });
+    }
+
+    /** The metadata seldom changes, so the leader's word usually saves the heartbeats of a read index. */
+    private void confirm(Consumer<Boolean> done) {
+        if (machine.leader().isEmpty()) {
+            done.accept(false);
+            return;
+        }
+        rpc.ask(machine.leader(), new PeerRequest.LastIndex(), TIMEOUT, (last, _) -> {
+            if (last != null && last.lease() && last.index() <= machine.log().appliedIndex()) {
+                done.accept(true);
+            } else {
+                var _ = machine.log().readIndex().whenComplete((_, failure) -> done.accept(failure == null));
+            }
         });
     }
 }

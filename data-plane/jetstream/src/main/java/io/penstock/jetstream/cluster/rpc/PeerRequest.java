@@ -90,6 +90,12 @@ public sealed interface PeerRequest<R> {
 
     record ServingReply(boolean serving) {}
 
+    /** Asks the metadata leader where its log ends. */
+    record LastIndex() implements PeerRequest<LastIndexReply> {}
+
+    /** @param lease whether the node holds the lease, so that no later entry can be committed */
+    record LastIndexReply(boolean lease, long index) {}
+
     // --- streams --------------------------------------------------------------------------------------------------
 
     /** A stream has arrived in the group it moves to. */

@@ -20,6 +20,7 @@ enum Verb {
     HOLD("hold", 4, PeerRequest.Hold.class, PeerRequest.Empty.class),
     RELEASE("release", 4, PeerRequest.Release.class, PeerRequest.Empty.class),
     SERVING("serving?", 4, PeerRequest.Serving.class, PeerRequest.ServingReply.class),
+    LAST_INDEX("last-index?", 8, PeerRequest.LastIndex.class, PeerRequest.LastIndexReply.class),
     MOVED("moved", 1, PeerRequest.Moved.class, PeerRequest.Empty.class),
     ADOPT("adopt", 1, PeerRequest.Adopt.class, PeerRequest.AdoptReply.class),
     STREAM_INFOS("infos", 1, PeerRequest.StreamInfos.class, ObjectNode.class),

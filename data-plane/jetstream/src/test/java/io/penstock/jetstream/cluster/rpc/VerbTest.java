@@ -92,6 +92,8 @@ class VerbTest {
         request(new PeerRequest.Release("G"), "{'ask':'release','group':'G'}");
         request(new PeerRequest.Serving("G"), "{'ask':'serving?','group':'G'}");
         reply(new PeerRequest.Serving("G"), new PeerRequest.ServingReply(true), "{'serving':true}");
+        request(new PeerRequest.LastIndex(), "{'ask':'last-index?'}");
+        reply(new PeerRequest.LastIndex(), new PeerRequest.LastIndexReply(true, 9), "{'lease':true,'index':9}");
         request(new PeerRequest.Load(), "{'ask':'load?'}");
         request(
                 new PeerRequest.StatusUpdate(7, true, status(0)),
