@@ -18,6 +18,10 @@ import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
+import io.penstock.testkit.mqtt.Connect;
+import io.penstock.testkit.mqtt.MqttWireClient;
+import io.penstock.testkit.mqtt.Property;
+import io.penstock.testkit.mqtt.Publish;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -98,12 +102,18 @@ class MeteringWireTest {
                 allow_non_tls: true
                 authorization { timeout: 60 }
                 websocket { listen: "127.0.0.1:-1", no_tls: true, compression: true, handshake_timeout: "60s" }
+                server_name: metered
+                mqtt { listen: "127.0.0.1:-1", js_api_timeout: "60s" }
                 max_pending: 32MB
                 write_deadline: "10m"
                 jetstream { store_dir: "%s", max_file: 200M }
                 metering { account: m, interval: "200ms" }
                 accounts {
                   %s
+                  mqtt {
+                    jetstream: enabled, users: [{user: mqtt, password: mqtt}]
+                    rate_limits { messages: 10, api_calls: 2 }
+                  }
                   exporter { users: [{user: exporter, password: exporter}], exports: [{stream: news}] }
                   importer {
                     users: [{user: importer, password: importer}]
@@ -155,6 +165,74 @@ class MeteringWireTest {
         assertThat(usage.total(account, "out_msgs")).isEqualTo(2L * count);
         assertThat(usage.total(account, "in_bytes")).isEqualTo(bytes / 2);
         assertThat(usage.total(account, "in_msgs")).isEqualTo(count);
+    }
+
+    private static MqttWireClient device(int version, String clientId) throws IOException {
+        return MqttWireClient.connect(
+                node.port("mqtt"),
+                Connect.of(version, clientId).login("mqtt", "mqtt").persistent());
+    }
+
+    /** The clients' own messages and API calls fit the account's burst, so any delay would come from internal traffic. */
+    @Test
+    void mqttCountsOnlyWhatClientsSendAndReceive() throws Exception {
+        byte[] create = "{\"name\":\"S\",\"subjects\":[\"stream\"]}".getBytes(StandardCharsets.UTF_8);
+        try (Connection nats = connect("mqtt");
+                MqttWireClient sender = device(MqttWireClient.V5, "sender");
+                MqttWireClient v5 = device(MqttWireClient.V5, "v5");
+                MqttWireClient v3 = device(MqttWireClient.V3, "v3")) {
+            long answers = size(nats.request("$JS.API.STREAM.CREATE.S", create, PATIENCE));
+            try (MqttWireClient absent = device(MqttWireClient.V3, "absent")) {
+                absent.subscribe("waiting", 1);
+                absent.subscribe("$share/g/shared", 1);
+                absent.disconnect();
+            }
+            for (MqttWireClient subscriber : List.of(v3, v5)) {
+                subscriber.subscribe("both", 2);
+            }
+            for (int qos = 0; qos <= 2; qos++) {
+                // The property takes 7 bytes, and version 3.1.1 does not get it.
+                sender.publish(Publish.of("both", "x".repeat(100), qos).with(Property.CONTENT_TYPE, "text"));
+                v3.receive();
+                v5.receive();
+            }
+            v3.subscribe("$share/g/shared", 1);
+            sender.publish("shared", "x".repeat(20_000), 1);
+            v3.receive();
+            sender.publish(Publish.of("kept", "x".repeat(3_000), 1).retained());
+            v5.subscribe("kept", 1);
+            v5.receive();
+            assertThat(sender.publish("stream", "x".repeat(50), 1)).isZero();
+            sender.publish("waiting", "x".repeat(400), 1);
+            answers += size(nats.request("$MQTT.send.shared", new byte[9], PATIENCE));
+            v3.receive();
+
+            eventually(() -> {
+                List<JsonNode> states = mqttStreamStates();
+                assertThat(states)
+                        .extracting(state -> state.get("messages").asInt())
+                        .containsExactly(1, 1, 1);
+                assertThat(usage.total("mqtt", "stored_bytes"))
+                        .isEqualTo(states.stream()
+                                .mapToLong(state -> state.get("bytes").asLong())
+                                .sum());
+            });
+            try (MqttWireClient back = device(MqttWireClient.V3, "absent")) {
+                back.receive();
+                usage.await("mqtt", "connections", 5);
+            }
+            usage.await("mqtt", "connections", 4);
+            usage.await("mqtt", "in_msgs", 9);
+            usage.await("mqtt", "in_bytes", create.length + 3L * 107 + 20_000 + 3_000 + 50 + 400 + 9);
+            usage.await("mqtt", "out_msgs", 12);
+            usage.await("mqtt", "out_bytes", answers + 3 * (100 + 107) + 20_000 + 3_000 + 9 + 400);
+            assertThat(node.json("accountz?acc=mqtt").findValuesAsText("delays"))
+                    .containsOnly("0");
+        }
+    }
+
+    private static List<JsonNode> mqttStreamStates() throws Exception {
+        return node.json("jsz?acc=mqtt&streams=true").findValues("state");
     }
 
     @Test

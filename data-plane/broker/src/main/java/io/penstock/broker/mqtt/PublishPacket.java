@@ -31,6 +31,7 @@ final class PublishPacket implements ParsedMessage {
 
     private final PacketCodec codec;
     private int propertyBytes;
+    private int sentPropertyBytes;
     private String[] aliases;
     private int aliasBytes;
 
@@ -44,6 +45,7 @@ final class PublishPacket implements ParsedMessage {
         retain = (bytes[start] & 1) != 0;
         reply = null;
         topicError = null;
+        sentPropertyBytes = 0;
         PacketException.require(qos > 0 || (bytes[start] & 8) == 0, "a PUBLISH at QoS 0 cannot be marked DUP");
         if (qos == 3 || end - body < 2 || !readInPlace(bytes, body, end, version5)) {
             MqttPublishMessage decoded = (MqttPublishMessage) codec.decode(bytes, start, end);
@@ -63,8 +65,8 @@ final class PublishPacket implements ParsedMessage {
             return false;
         }
         if (version5 && bytes[properties] != 0) {
-            if (VariableInteger.read(bytes, properties, VariableInteger.end(bytes, properties, end))
-                    > PublishHeaders.MAX_BYTES) {
+            sentPropertyBytes = VariableInteger.read(bytes, properties, VariableInteger.end(bytes, properties, end));
+            if (sentPropertyBytes > PublishHeaders.MAX_BYTES) {
                 throw PublishHeaders.tooLarge();
             }
             return false;
@@ -149,7 +151,12 @@ final class PublishPacket implements ParsedMessage {
         return subject.length();
     }
 
-    /** The size that limits and metering see, which leaves out the headers that the server adds. */
+    /** The size that is metered: the payload, and the properties as the client encoded them. */
+    int sentLength() {
+        return sentPropertyBytes + payload.length();
+    }
+
+    /** The size that limits see: the payload, and the properties as headers. */
     @Override
     public int contentLength() {
         return propertyBytes + payload.length();

@@ -84,7 +84,7 @@ final class Publishes {
     }
 
     void publish(PublishPacket packet) {
-        publisher.count(packet.contentLength());
+        publisher.count(packet.sentLength());
         if (packet.topicError != null) {
             connection.refuse("Invalid MQTT Topic: " + packet.topicError);
             add(packet, null, new Refusal(Reason.TOPIC_INVALID, packet.topicError));
