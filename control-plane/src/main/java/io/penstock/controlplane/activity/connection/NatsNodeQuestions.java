@@ -30,11 +30,7 @@ public class NatsNodeQuestions implements NodeQuestions {
     public Answers ask(String accountId, Operation operation, ObjectNode question) {
         byte[] body = question.toString().getBytes(StandardCharsets.UTF_8);
         return broker.withConnection(accountId, connection -> {
-            if (connection.getMaxPayload() > 0 && body.length > connection.getMaxPayload()) {
-                throw ProblemException.of(
-                        ErrorCode.BROKER_REJECTED,
-                        "This needs a message of " + body.length + " bytes. Raise the account's limit payload_bytes.");
-            }
+            NatsBroker.requireFits(connection, null, body);
             try {
                 return gather(connection, operation, body);
             } catch (IllegalStateException | IOException lost) {

@@ -130,12 +130,12 @@ public class NatsBroker implements Broker {
         Map<String, List<String>> values = new LinkedHashMap<>();
         headers.forEach((name, value) -> values.put(name, List.of(value)));
         Headers sent = new Utf8Headers(values);
-        long size = size(sent, payload);
-        if (SET_SCHEMAS.matcher(subject).matches() && size > withConnection(accountId, Connection::getMaxPayload)) {
+        if (SET_SCHEMAS.matcher(subject).matches()
+                && !withConnection(accountId, pooled -> fits(pooled, sent, payload))) {
             return sendLargeBundle(accountId, subject, sent, payload);
         }
         for (int attempt = 1; ; attempt++) {
-            try (SharedConnection shared = connectionFor(accountId, size)) {
+            try (SharedConnection shared = connectionFor(accountId, sent, payload)) {
                 Optional<Reply> reply = ask(shared.connection(), subject, sent, payload);
                 if (reply.isPresent()) {
                     return reply.get();
@@ -153,15 +153,9 @@ public class NatsBroker implements Broker {
     }
 
     private Reply sendLargeBundle(String accountId, String subject, Headers headers, byte[] payload) {
-        Connection connection = connect(accountId, credential(accountId), SCHEMAS_CONNECTION, new Options.Builder());
-        try {
-            return ask(connection, subject, headers, payload).orElseThrow(NatsBroker::lost);
-        } finally {
-            try {
-                connection.close();
-            } catch (InterruptedException interrupted) {
-                Thread.currentThread().interrupt();
-            }
+        try (SharedConnection own = new SharedConnection(
+                connect(accountId, credential(accountId), SCHEMAS_CONNECTION, new Options.Builder()))) {
+            return ask(own.connection(), subject, headers, payload).orElseThrow(NatsBroker::lost);
         }
     }
 
@@ -191,52 +185,43 @@ public class NatsBroker implements Broker {
         pool.forget(accountId);
     }
 
-    /** A connection that takes a message of this size. The account's limit may have been raised since we connected. */
-    SharedConnection connectionFor(String accountId, long size) {
-        SharedConnection shared = pool.borrow(accountId);
-        if (size > payloadLimit(shared)) {
-            shared.close();
-            pool.disconnect(accountId);
-            shared = pool.borrow(accountId);
+    /** A connection that takes this message. The account's limit may have been raised since we connected. */
+    SharedConnection connectionFor(String accountId, Headers headers, byte[] payload) {
+        try (SharedConnection pooled = pool.borrow(accountId)) {
+            if (fits(pooled.connection(), headers, payload)) {
+                return pooled.share();
+            }
         }
-        long limit = payloadLimit(shared);
-        if (size > limit) {
-            shared.close();
-            throw tooLarge(size, limit);
+        pool.disconnect(accountId);
+        try (SharedConnection fresh = pool.borrow(accountId)) {
+            requireFits(fresh.connection(), headers, payload);
+            return fresh.share();
         }
-        return shared;
     }
 
-    private static ProblemException tooLarge(long size, long limit) {
-        return ProblemException.of(
-                        ErrorCode.BROKER_REJECTED,
-                        "This needs a message of " + size + " bytes; the broker takes at most " + limit
-                                + " on this account. See its limit payload_bytes.")
-                .param("limit", limit);
+    /** Refuses a message above the account's payload limit. The headers may be null. */
+    public static void requireFits(Connection connection, Headers headers, byte[] payload) {
+        if (!fits(connection, headers, payload)) {
+            long limit = connection.getMaxPayload();
+            throw ProblemException.of(
+                            ErrorCode.BROKER_REJECTED,
+                            "This needs a message of " + size(headers, payload) + " bytes; the broker takes at most "
+                                    + limit + " on this account. See its limit payload_bytes.")
+                    .param("limit", limit);
+        }
+    }
+
+    private static boolean fits(Connection connection, Headers headers, byte[] payload) {
+        long limit = connection.getMaxPayload();
+        return limit <= 0 || size(headers, payload) <= limit;
     }
 
     private static long size(Headers headers, byte[] payload) {
         return payload.length + (headers == null || headers.isEmpty() ? 0L : headers.serializedLength());
     }
 
-    private static long payloadLimit(SharedConnection shared) {
-        long limit = shared.connection().getMaxPayload();
-        return limit > 0 ? limit : Long.MAX_VALUE;
-    }
-
     /** Empty when nobody listens on the subject. */
     static Optional<Reply> ask(Connection connection, String subject, Headers sent, byte[] payload) {
-        try {
-            return exchange(connection, subject, sent, payload);
-        } catch (ProblemException failure) {
-            // The account's limit arrives in an asynchronous INFO, possibly after the caller's check.
-            long limit = connection.getMaxPayload();
-            long size = size(sent, payload);
-            throw limit > 0 && size > limit ? tooLarge(size, limit) : failure;
-        }
-    }
-
-    private static Optional<Reply> exchange(Connection connection, String subject, Headers sent, byte[] payload) {
         try {
             Message answer = connection.request(subject, sent, payload).get(ANSWER.toMillis(), TimeUnit.MILLISECONDS);
             if (answer.isStatusMessage() && answer.getStatus().getCode() == 503) {
@@ -391,11 +376,12 @@ public class NatsBroker implements Broker {
                 .supportUTF8Subjects()
                 .errorListener(new QuietErrors())
                 .build();
-        try {
-            Connection connection = Nats.connect(options);
-            version = connection.getServerInfo().getVersion();
-            return connection;
-        } catch (IOException unreachable) {
+        try (SharedConnection opened = new SharedConnection(Nats.connect(options))) {
+            // The account's payload limit comes in an INFO behind the handshake's PONG, so it precedes the next PONG.
+            opened.connection().flush(ANSWER);
+            version = opened.connection().getServerInfo().getVersion();
+            return opened.share().connection();
+        } catch (IOException | TimeoutException unreachable) {
             LOG.warnf("the broker cannot be reached at %s: %s", urls, unreachable.toString());
             throw ProblemException.of(
                             ErrorCode.UNAVAILABLE,

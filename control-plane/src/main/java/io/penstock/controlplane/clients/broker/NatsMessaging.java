@@ -51,7 +51,7 @@ class NatsMessaging implements Messaging {
     public void publish(String accountId, Outgoing message) {
         explained(() -> {
             Headers headers = headers(message);
-            try (SharedConnection shared = broker.connectionFor(accountId, size(message, headers))) {
+            try (SharedConnection shared = broker.connectionFor(accountId, headers, message.payload())) {
                 shared.connection().publish(message.subject(), headers, message.payload());
                 shared.connection().flush(PATIENCE);
                 return null;
@@ -64,7 +64,7 @@ class NatsMessaging implements Messaging {
     public Optional<JsonNode> store(String accountId, Outgoing message) {
         return explained(() -> {
                     Headers headers = headers(message);
-                    try (SharedConnection shared = broker.connectionFor(accountId, size(message, headers))) {
+                    try (SharedConnection shared = broker.connectionFor(accountId, headers, message.payload())) {
                         return NatsBroker.ask(shared.connection(), message.subject(), headers, message.payload());
                     }
                 })
@@ -75,11 +75,13 @@ class NatsMessaging implements Messaging {
     public Answer request(String accountId, Outgoing message, Duration timeout) {
         return explained(() -> {
             try (SharedConnection own = new SharedConnection(broker.connectApart(accountId))) {
+                Headers headers = headers(message);
+                NatsBroker.requireFits(own.connection(), headers, message.payload());
                 // The tenant's clients may not publish to the connection's own inboxes.
                 Subscription inbox = own.connection().subscribe("_INBOX." + NUID.nextGlobal());
                 inbox.setPendingLimits(1, 0);
                 long began = System.nanoTime();
-                own.connection().publish(message.subject(), inbox.getSubject(), headers(message), message.payload());
+                own.connection().publish(message.subject(), inbox.getSubject(), headers, message.payload());
                 Message first = inbox.nextMessage(timeout);
                 Duration elapsed = Duration.ofNanos(System.nanoTime() - began);
                 if (first == null) {
@@ -95,10 +97,6 @@ class NatsMessaging implements Messaging {
 
     private static Headers headers(Outgoing message) {
         return new Utf8Headers(message.headers());
-    }
-
-    private static long size(Outgoing message, Headers headers) {
-        return message.payload().length + (headers.isEmpty() ? 0L : headers.serializedLength());
     }
 
     private static <T> T explained(Work<T> work) {

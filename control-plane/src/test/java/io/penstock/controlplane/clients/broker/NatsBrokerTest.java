@@ -2,7 +2,9 @@ package io.penstock.controlplane.clients.broker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Nats;
@@ -14,15 +16,23 @@ import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.RealBrokerResource;
 import io.penstock.controlplane.testing.TestingAccountService;
 import io.penstock.support.tls.OutgoingTls;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
 import java.lang.management.ManagementFactory;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -93,6 +103,47 @@ class NatsBrokerTest {
             } finally {
                 broker.closeAll();
             }
+        }
+    }
+
+    @Test
+    void theFirstMessageOfAConnectionIsCheckedAgainstTheAccountsLimit() throws Exception {
+        try (ServerSocket node = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
+            Thread.startVirtualThread(() -> announceTheLimitLate(node));
+            NatsBroker broker =
+                    broker("nats://127.0.0.1:" + node.getLocalPort(), Clock.systemUTC(), new AtomicInteger());
+            Messaging messaging = new NatsMessaging(broker, new ObjectMapper(), Clock.systemUTC());
+            Messaging.Outgoing large = new Messaging.Outgoing("a", Map.of("Unit", List.of("bar")), new byte[1024]);
+            try {
+                for (ThrowingCallable call : List.<ThrowingCallable>of(
+                        () -> messaging.publish("one", large),
+                        () -> messaging.store("two", large),
+                        () -> messaging.request("three", large, Duration.ofSeconds(1)),
+                        () -> broker.request("four", "a", new byte[1025]))) {
+                    assertThatThrownBy(call).hasMessageContaining("the broker takes at most 1024");
+                }
+            } finally {
+                broker.closeAll();
+            }
+        }
+    }
+
+    /** Plays a node whose second INFO arrives as late as it can: just before the second PONG. */
+    private static void announceTheLimitLate(ServerSocket node) {
+        String info = "INFO {\"version\":\"2.15.3\",\"proto\":1,\"headers\":true,\"max_payload\":%d}\r\n";
+        try (Socket client = node.accept()) {
+            Thread.startVirtualThread(() -> announceTheLimitLate(node));
+            client.getOutputStream().write(info.formatted(1 << 20).getBytes(UTF_8));
+            BufferedReader in = new BufferedReader(new InputStreamReader(client.getInputStream(), UTF_8));
+            int pings = 0;
+            for (String line = in.readLine(); line != null; line = in.readLine()) {
+                if (line.equals("PING")) {
+                    client.getOutputStream()
+                            .write(((++pings == 2 ? info.formatted(1024) : "") + "PONG\r\n").getBytes(UTF_8));
+                }
+            }
+        } catch (IOException _) {
+            // The test has closed the listener or the connection.
         }
     }
 
