@@ -4,13 +4,19 @@ import static io.penstock.server.TestingSites.await;
 import static io.penstock.testkit.mqtt.MqttWireClient.V3;
 import static io.penstock.testkit.mqtt.MqttWireClient.V5;
 import static io.penstock.testkit.mqtt.Packet.Type.PUBLISH;
+import static io.penstock.testkit.mqtt.Packet.Type.PUBREC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Connection;
+import io.nats.client.Subscription;
+import io.nats.client.impl.Headers;
+import io.penstock.protocol.mqtt.MqttHeaders;
 import io.penstock.testkit.mqtt.MqttWireClient;
+import io.penstock.testkit.mqtt.Publish;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
+import java.util.List;
 import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,16 +32,22 @@ class MqttWireTest {
     private static TestingNode node;
     private static int port;
     private static int leafPort;
+    private static int upstreamPort;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         sites = new TestingSites(directory);
-        leafPort = TestingPorts.free(1).getFirst();
+        List<Integer> ports = TestingPorts.free(2);
+        leafPort = ports.getFirst();
+        upstreamPort = ports.getLast();
         node = sites.start(TestingProgram.OURS, "hub", """
                 jetstream { store_dir: "@STORE@" }
                 mqtt { listen: "127.0.0.1:-1", js_api_timeout: "60s" }
                 websocket { listen: "127.0.0.1:-1", no_tls: true }
-                leafnodes { listen: "127.0.0.1:%d" }
+                leafnodes {
+                  listen: "127.0.0.1:%d", reconnect: 1
+                  remotes: [{ url: "nats://linked:p@127.0.0.1:%d", account: LINKED }]
+                }
                 accounts {
                   %s
                   B {
@@ -46,12 +58,13 @@ class MqttWireTest {
                       { user: standard, password: p, allowed_connection_types: [STANDARD] }
                     ]
                   }
+                  LINKED { jetstream: enabled, users: [{ user: linked, password: p }] }
                   FLEET { jetstream: enabled, users: [{ user: fleet, password: p }] }
                   OTHER { jetstream: enabled, users: [{ user: other, password: p }] }
                   SMALL { jetstream { max_streams: 1 }, limits { max_connections: 2 }, users: [{ user: small, password: p }] }
                   CORE { users: [{ user: core, password: p }] }
                 }
-                """.formatted(leafPort, MqttSubjectCases.ACCOUNT));
+                """.formatted(leafPort, upstreamPort, MqttSubjectCases.ACCOUNT));
         port = node.port("mqtt");
     }
 
@@ -93,6 +106,91 @@ class MqttWireTest {
     class Tenants extends MqttTenantCases {
         Tenants() {
             super(new Target(Server.OURS, port, V5, "a"), node);
+        }
+    }
+
+    /** The node is the leaf of one nats-server and the hub of another. */
+    @Nested
+    class LinkedNatsServers extends MqttCases {
+        LinkedNatsServers() {
+            super(new Target(Server.OURS, port, V3, "linked"));
+        }
+
+        private record Peer(Connection nats, MqttWireClient device) {}
+
+        @Test
+        void subscribersOnEachServerGetEachMessageOnce() throws Exception {
+            Peer hub = reference("upstream", "listen: \"127.0.0.1:%d\"".formatted(upstreamPort));
+            // Both servers' streams would acknowledge these subjects, and the first answer would count.
+            Peer leaf = reference("downstream", """
+                    remotes: [{ url: "nats://linked:p@127.0.0.1:%1$d", deny_imports: %2$s, deny_exports: %2$s }]
+                    """.formatted(leafPort, "['$MQTT.qos2.>', '$MQTT.out.>']"));
+            Peer ours = new Peer(nats(node, "linked"), subscriber("linked", 2));
+            Subscription copies = listen(leaf.nats, "copy");
+            TestingSites.settle(hub.nats, leaf.nats);
+            TestingSites.settle(leaf.nats, hub.nats);
+            List<Peer> all = List.of(ours, hub, leaf);
+            addStream(ours.nats, "stored", "\"allow_direct\":true");
+
+            for (int qos = 0; qos <= 2; qos++) {
+                for (Peer sender : all) {
+                    String payload = all.indexOf(sender) + "-" + qos;
+                    sender.device.publish("linked", payload, qos);
+                    assertNext(all, payload);
+                }
+                connect(anyId().will(Publish.of("linked", "will", qos))).close();
+                assertNext(all, "will");
+            }
+            for (int repeat = 0; repeat < 2; repeat++) {
+                ours.device.send(Publish.of("linked", "repeated", 2).dup(), 99);
+                ours.device.expect(PUBREC, 99);
+            }
+            assertNext(all, "repeated");
+            request(ours.nats, "$MQTT.send.linked", "from ours");
+            assertNext(all, "from ours");
+            request(leaf.nats, "$MQTT.send.linked", "from the leaf");
+            assertNext(all, "from the leaf");
+            request(hub.nats, "$MQTT.send.linked", "from the hub");
+            assertNext(List.of(ours, leaf), "from the hub");
+            // Another Penstock behind the leaf would send this copy beside the request.
+            leaf.nats.publish("linked", localCopy(), new byte[] {'c'});
+            assertNext(List.of(leaf), "c");
+            leaf.device.publish("linked", "last", 0);
+            assertNext(all, "last");
+
+            ours.device.publish("stored/a", "m", 2);
+            ours.nats.publish("$JS.API.DIRECT.GET.stored.stored.a", "copy", new byte[0]);
+            request(
+                    ours.nats,
+                    "$JS.API.CONSUMER.CREATE.stored",
+                    "{\"stream_name\":\"stored\",\"config\":{\"deliver_subject\":\"copy\"}}");
+            for (int read = 0; read < 2; read++) {
+                assertThat(copies.nextMessage(TestingSites.PATIENCE)
+                                .getHeaders()
+                                .get(MqttHeaders.QOS))
+                        .containsExactly("2");
+            }
+        }
+
+        private static Headers localCopy() {
+            return new Headers().add(MqttHeaders.LOCAL, " " + MqttHeaders.queuedMark(0, "linked"));
+        }
+
+        private static void assertNext(List<Peer> peers, String payload) {
+            peers.forEach(peer -> assertThat(peer.device.receive().payload()).isEqualTo(payload));
+        }
+
+        private Peer reference(String name, String link) throws Exception {
+            int mqttPort = TestingPorts.free(1).getFirst();
+            TestingNode server = keep(sites.start(TestingProgram.REFERENCE, name, """
+                    jetstream { store_dir: "@STORE@", domain: %s }
+                    mqtt { listen: "127.0.0.1:%d", js_api_timeout: "60s" }
+                    authorization { user: linked, password: p, timeout: 60 }
+                    leafnodes { %s }
+                    """.formatted(name, mqttPort, link)));
+            server.awaitLog("Server is ready");
+            return new Peer(
+                    nats(server, "linked"), subscribed(keep(MqttWireClient.connect(mqttPort, anyId())), "linked", 2));
         }
     }
 

@@ -48,6 +48,11 @@ public interface InboundMessage {
         return null;
     }
 
+    /** Whether it came over a leaf link of which this node is the spoke. */
+    default boolean isFromHub() {
+        return false;
+    }
+
     /** Whether its account has or had a leaf link, so that it may be meant for another JetStream domain. */
     default boolean isLeafLinked() {
         return false;

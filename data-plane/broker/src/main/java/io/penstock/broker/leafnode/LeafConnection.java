@@ -231,6 +231,9 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
 
     @Override
     public boolean deliver(Lane from, Envelope message, Slice subject, int place) {
+        if (MqttCopies.staysHere(message, terms)) {
+            return false;
+        }
         if ((shownFilter != null && !message.shownSlice().isEmpty() && shownFilter.denies(message.subject()))
                 || isTooLarge(message)) {
             message.withhold();
@@ -240,7 +243,15 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
             return false;
         }
         Outbox outbox = from.outbox(this);
-        LeafEncoder.write(outbox, message, subject, place, headers);
+        byte[] changed = terms.peerIsPenstock() ? null : MqttCopies.headersForNatsServer(message);
+        if (changed == null) {
+            LeafEncoder.write(outbox, message, subject, place, headers);
+        } else {
+            byte[] original = message.headers();
+            message.content().setHeaders(changed);
+            LeafEncoder.write(outbox, message, subject, place, headers);
+            message.content().setHeaders(original);
+        }
         outbox.passFrom(watch.pieceBytes());
         return true;
     }

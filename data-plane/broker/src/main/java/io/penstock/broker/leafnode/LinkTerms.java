@@ -48,6 +48,11 @@ record LinkTerms(
         return new LinkRules(inbound, outbound, keptIn, keptOut);
     }
 
+    /** Only Penstock announces extra header bytes. */
+    boolean peerIsPenstock() {
+        return peerExtraHeaders > 0;
+    }
+
     /** Whether nats-server would join the JetStream of both sides into one over this link. */
     boolean extendsJetStream(LeafContext context) {
         String domain = Objects.requireNonNullElse(context.identity().domain(), "");

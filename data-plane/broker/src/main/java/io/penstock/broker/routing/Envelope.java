@@ -243,6 +243,11 @@ public final class Envelope implements RoutedMessage {
         return forwarded || !(source instanceof Origin.Leaf leaf && leaf.link().isSpoke());
     }
 
+    @Override
+    public boolean isFromHub() {
+        return !crossesRoutes();
+    }
+
     boolean cameFrom(byte[] cluster) {
         return leafCluster.length() == cluster.length && leafCluster.startsWith(cluster);
     }

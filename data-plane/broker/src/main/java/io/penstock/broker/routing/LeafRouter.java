@@ -2,13 +2,9 @@ package io.penstock.broker.routing;
 
 import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.Slice;
-import io.penstock.protocol.mqtt.MqttHeaders;
-import java.nio.charset.StandardCharsets;
 
 /** Decides which leaf links get a message. There is one for each lane. */
 final class LeafRouter {
-    private static final byte[] MQTT_LOCAL = ("NATS/1.0\r\n" + MqttHeaders.LOCAL).getBytes(StandardCharsets.US_ASCII);
-
     /** The answer of {@link #draw} when no member may have the message. */
     static final int NOBODY = Integer.MIN_VALUE;
 
@@ -47,9 +43,6 @@ final class LeafRouter {
 
     /** Sends one copy over each link that wants the message, and returns their number. */
     int deliver(Envelope message, DeliveryPlan plan) {
-        if (isMqttLocal(message)) {
-            return 0;
-        }
         boolean relayed = message.queues().isRelayed();
         if (message.headersLength() > 0 && OriginHeader.isWanted(message.subjectSlice())) {
             // The header is for our own nodes. It names an account that the other server does not know.
@@ -65,11 +58,6 @@ final class LeafRouter {
             }
         }
         return reached;
-    }
-
-    private static boolean isMqttLocal(Envelope message) {
-        Slice headers = message.content().headers();
-        return headers.startsWith(MQTT_LOCAL) && headers.text().startsWith(MqttHeaders.localStart(message.route()));
     }
 
     private static boolean takes(LeafPlan.Link link, Envelope message) {

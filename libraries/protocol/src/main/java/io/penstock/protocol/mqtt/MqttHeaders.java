@@ -32,8 +32,11 @@ public final class MqttHeaders {
     /** The percent-encoded client id on the queued message of a publisher that has a No Local subscription. */
     public static final String SENDER = "Penstock-Mqtt-Sender";
 
-    /** Keeps the live copy of a {@code $MQTT.send.} request off leaf links, since each site's queue makes its own. */
+    /** Keeps the live copy of a {@code $MQTT.send.} request from other Penstock sites, since each site's queue makes its own. */
     public static final String LOCAL = "Penstock-Mqtt-Local";
+
+    /** {@code 1} on such a copy if the request came from this leaf node's hub. */
+    public static final String FROM_HUB = "Penstock-Mqtt-From-Hub";
 
     private MqttHeaders() {}
 

@@ -78,8 +78,11 @@ final class Sends {
             return;
         }
         String reply = inbound.reply();
+        byte[] headers = Messages.headers(inbound);
         MqttMessage message = new MqttMessage(
-                inbound.subject().substring(PREFIX.length()), Messages.headers(inbound), Messages.payload(inbound));
+                inbound.subject().substring(PREFIX.length()),
+                inbound.isFromHub() ? HeaderEdits.set(headers, MqttHeaders.FROM_HUB, "1") : headers,
+                Messages.payload(inbound));
         if (ingest.admit(message.size())) {
             loop.execute(() -> {
                 ingest.done(message.size());
