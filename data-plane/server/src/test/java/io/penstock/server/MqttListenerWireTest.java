@@ -5,6 +5,8 @@ import static io.penstock.testkit.mqtt.MqttWireClient.V5;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.claims.KeyType;
+import io.penstock.claims.NKeyPair;
 import io.penstock.testkit.mqtt.Connect;
 import io.penstock.testkit.mqtt.MqttWireClient;
 import io.penstock.testkit.mqtt.Packet;
@@ -13,6 +15,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -123,6 +126,22 @@ class MqttListenerWireTest {
             TestingClient.eventually()
                     .untilAsserted(
                             () -> assertThat(node.get("metrics").body()).contains("\npenstock_mqtt_connections 1"));
+        }
+    }
+
+    @Test
+    void aCalloutDecidesOnADevicesPassword() throws Exception {
+        NKeyPair issuer = NKeyPair.generate(KeyType.ACCOUNT, new SecureRandom());
+        String callout = "users: [{ user: auth, password: p }], auth_callout { issuer: %s, auth_users: [auth] }";
+        reload(authority.trusted(), "", callout.formatted(issuer.publicKey()));
+        try (TestingSites clients = new TestingSites(directory)) {
+            TestingCallout.serve(clients.connect(node, "auth"), issuer, "$G");
+
+            assertThat(login("device", "wrong")).isEqualTo(REFUSED_V3);
+            MqttWireClient device = clients.keep(
+                    connect(authority.client(null), Connect.of(V3, "press").login("device", "secret")));
+            assertThat(device.connack()).hasToString("CONNACK");
+            assertThat(device.publish("heat", "m", 1)).isZero();
         }
     }
 

@@ -14,6 +14,8 @@ import io.penstock.schema.Bundle;
 import io.penstock.schema.Definition;
 import io.penstock.schema.SchemaType;
 import io.penstock.schema.Version;
+import io.penstock.testkit.mqtt.Connect;
+import io.penstock.testkit.mqtt.MqttWireClient;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -35,6 +37,7 @@ class SchemasWireTest {
     private static final String CONFIGURATION = """
         http: "127.0.0.1:-1"
         jetstream { store_dir: "%s" }
+        mqtt { listen: "127.0.0.1:-1", js_api_timeout: "60s" }
         accounts {
           A { jetstream: enabled, users: [{user: a, password: a}] }
           B { jetstream: enabled, users: [{user: b, password: b}] }
@@ -76,6 +79,18 @@ class SchemasWireTest {
 
     private static String publish(String subject, String payload) {
         return a.request(subject, null, payload, PATIENCE).toString();
+    }
+
+    @Test
+    void tellsAnMqttDeviceThatItsPayloadIsInvalid() throws IOException {
+        bind(a, "HEAT", SchemaType.JSON, INTEGERS);
+        try (MqttWireClient device = MqttWireClient.connect(
+                node.port("mqtt"), Connect.of(MqttWireClient.V5, "press").login("a", "a"))) {
+            assertThat(device.publish("HEAT", "warm", 1)).isEqualTo(0x99);
+            assertThat(device.publish("HEAT", "warm", 2)).isEqualTo(0x99);
+            assertThat(device.publish("HEAT", "71", 2)).isZero();
+        }
+        assertThat(publish("HEAT", "72")).contains("\"seq\":2");
     }
 
     @Test
