@@ -21,4 +21,20 @@ public final class Management {
     public static final int MAX_SUBSCRIPTIONS = 1024;
 
     private Management() {}
+
+    /** Whether the subject, which may be null, is a management inbox. No setting of a tenant may send messages there. */
+    public static boolean isInbox(String subject) {
+        return subject != null && subject.startsWith(INBOX_PREFIX);
+    }
+
+    /**
+     * Whether a message on this subject could act with its publisher's management rights. A tenant's mappings and imports
+     * must not lead the control plane's data there. A service reply continues to any subject that the requester chose.
+     */
+    public static boolean isPrivileged(String subject) {
+        return subject.startsWith("$JS.")
+                || subject.startsWith("$SYS.")
+                || subject.startsWith("_R_.")
+                || isInbox(subject);
+    }
 }

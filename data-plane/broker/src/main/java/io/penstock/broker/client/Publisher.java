@@ -1,5 +1,6 @@
 package io.penstock.broker.client;
 
+import io.penstock.broker.Management;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.permission.Permissions;
@@ -28,7 +29,7 @@ public final class Publisher {
     /** The result of {@link #admit}. */
     public enum Verdict {
         ROUTE,
-        /** A weighted mapping dropped the message. */
+        /** A mapping dropped the message. */
         DROPPED,
         /** The user may not use the subject or the reply subject. */
         DENIED,
@@ -168,6 +169,9 @@ public final class Publisher {
             return false;
         }
         if (!mapped.equals(subject)) {
+            if (management && Management.isPrivileged(mapped)) {
+                return false;
+            }
             message.setSubject(mapped);
             connection.throttle().mapped(message.subjectSlice());
             if (message.trace() != null) {

@@ -22,7 +22,7 @@ public final class ManagementSubjects {
     private ManagementSubjects() {}
 
     public static boolean isInbox(Slice subject) {
-        return subject.length() > INBOX.length && subject.at(MARK) == '_' && subject.startsWith(INBOX);
+        return subject.length() >= INBOX.length && subject.at(MARK) == '_' && subject.startsWith(INBOX);
     }
 
     static boolean isStreamReply(Slice reply) {

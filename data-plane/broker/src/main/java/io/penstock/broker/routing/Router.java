@@ -195,6 +195,10 @@ public final class Router {
         if (message.isHidden() && !ManagementSubjects.mayReceive(sub)) {
             return 0;
         }
+        // A stream import may rename a subject, but not to a management inbox.
+        if (hop.subject() != null && ManagementSubjects.isInbox(hop.subject())) {
+            return 0;
+        }
         if (message.hidesStreamReply() && isOwnStream(sub)) {
             message.showStreamReply();
             int reached = deliver(message, hop);

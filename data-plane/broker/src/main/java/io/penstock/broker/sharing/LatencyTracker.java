@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.Account;
 import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.Management;
 import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.internal.EventIds;
 import io.penstock.broker.internal.InternalClient;
@@ -113,6 +114,9 @@ final class LatencyTracker {
     }
 
     private void publish(Measurement measurement, Outcome outcome, ObjectNode responder, long service, long taken) {
+        if (Management.isInbox(settings.subject())) {
+            return;
+        }
         ObjectNode metric = JSON.createObjectNode();
         metric.put("type", TYPE);
         metric.put("id", EventIds.next());

@@ -2,6 +2,7 @@ package io.penstock.broker.sharing;
 
 import io.penstock.broker.Account;
 import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.Management;
 import io.penstock.broker.MessageTarget;
 import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.Subscription;
@@ -68,7 +69,9 @@ final class ServiceImport implements MessageTarget, Wiring {
     public int deliver(RoutedMessage message) {
         String subject = spec.path().toRemote(message.route());
         String mapped = exporter.mappings().map(subject, ThreadLocalRandom.current()::nextInt);
-        if (mapped == null) {
+        if (mapped == null
+                || Management.isInbox(mapped)
+                || (Management.isPrivileged(mapped) && message.origin().management())) {
             return 0;
         }
         MessageTrace trace = message.trace();

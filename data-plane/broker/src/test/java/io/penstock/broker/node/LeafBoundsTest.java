@@ -84,6 +84,7 @@ class LeafBoundsTest {
                 leaf,
                 "LMSG %1$s 0\r\n\r\nLMSG $JS.d.API.INFO %1$s 0\r\n\r\nLMSG x _GR_.aaaaaa.bbbbbb.%1$s 0\r\n\r\n"
                                 .formatted(inbox)
+                        + "LMSG $JS.d.API.INFO " + Management.INBOX_PREFIX + " 0\r\n\r\n"
                         + "LMSG $NRG.x 0\r\n\r\nLMSG $JS.API.INFO 0\r\n\r\nLMSG $KV.b.k 0\r\n\r\n");
         messages(client);
         assertThat(heard).containsExactly("end");

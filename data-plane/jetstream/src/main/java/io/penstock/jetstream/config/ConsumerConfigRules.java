@@ -1,5 +1,6 @@
 package io.penstock.jetstream.config;
 
+import io.penstock.broker.Management;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
@@ -248,7 +249,7 @@ public final class ConsumerConfigRules {
     }
 
     private static boolean isReserved(String subject) {
-        return List.of("$JS.API.", "$JS.ACK.", "$JS.FC.", "$JSC.", "$NRG.", "$SYS.").stream()
+        return List.of("$JS.API.", "$JS.ACK.", "$JS.FC.", "$JSC.", "$NRG.", "$SYS.", Management.INBOX_PREFIX).stream()
                 .anyMatch(subject::startsWith);
     }
 

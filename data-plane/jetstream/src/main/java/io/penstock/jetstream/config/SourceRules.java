@@ -1,5 +1,6 @@
 package io.penstock.jetstream.config;
 
+import io.penstock.broker.Management;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePositions;
 import io.penstock.protocol.InvalidTransformException;
@@ -226,6 +227,10 @@ final class SourceRules {
             if (!external.api().isEmpty() && !isLiteral(external.api())) {
                 throw JsError.STREAM_INVALID_CONFIG.raise("stream external api prefix \"" + external.api()
                         + "\" must be a valid subject without wildcards");
+            }
+            if (Management.isInbox(external.api() + ".")) {
+                throw JsError.STREAM_INVALID_CONFIG.raise(
+                        "stream external api prefix \"" + external.api() + "\" is reserved");
             }
             if (external.api().equals(API)) {
                 throw JsError.STREAM_EXTERNAL_API_OVERLAP.raise(API, API);

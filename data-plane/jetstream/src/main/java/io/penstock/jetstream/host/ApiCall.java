@@ -1,5 +1,6 @@
 package io.penstock.jetstream.host;
 
+import io.penstock.broker.Management;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.jetstream.state.header.Headers;
 import java.util.function.Consumer;
@@ -54,6 +55,11 @@ public record ApiCall(
     /** Whether the control plane asks, and not a client of the tenant. */
     public boolean management() {
         return origin != null && origin.management();
+    }
+
+    /** Whether the control plane or a node asks. Nobody else can name a management inbox as the reply. */
+    public boolean trusted() {
+        return management() || Management.isInbox(reply());
     }
 
     /** The same request, to be answered from the loop of {@code other}. */

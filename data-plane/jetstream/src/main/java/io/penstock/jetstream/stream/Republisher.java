@@ -1,5 +1,6 @@
 package io.penstock.jetstream.stream;
 
+import io.penstock.broker.Management;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.BatchRecord;
 import io.penstock.jetstream.state.BatchResult;
@@ -72,7 +73,7 @@ final class Republisher {
             return;
         }
         String subject = transform.apply(result.subject, account.loopContext().random()::nextInt);
-        if (subject == null) {
+        if (subject == null || Management.isInbox(subject)) {
             return;
         }
         boolean headersOnly = stream.config().republish().headersOnly();

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.api.request;
 
-import io.penstock.broker.Management;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.ApiSubjects;
 import io.penstock.jetstream.state.header.Headers;
@@ -25,9 +24,7 @@ public final class MqttGuard {
         if (call.subject().startsWith("$JS.API.STREAM.LETTERS.") || ApiSubjects.asksForMessages(call.subject())) {
             return true;
         }
-        boolean trusted =
-                call.management() || (call.reply() != null && call.reply().startsWith(Management.INBOX_PREFIX));
-        if (trusted && call.subject().startsWith("$JS.API.STREAM.")) {
+        if (call.trusted() && call.subject().startsWith("$JS.API.STREAM.")) {
             return false;
         }
         if (call.reply() != null) {

@@ -3,6 +3,7 @@ package io.penstock.jetstream.api.stream;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.broker.Management;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.api.consumer.ConsumerTiers;
@@ -73,7 +74,8 @@ public final class BackupRequests {
         StreamLeader stream = Calls.stream(call, name);
         SnapshotRequest request = JetStreamJson.read(call.body(), SnapshotRequest.class, options.strict());
         String route = request.deliverSubject() == null ? "" : Subjects.fromUtf8(request.deliverSubject());
-        boolean reserved = route.startsWith("$JS.") || route.startsWith("$SYS.");
+        boolean reserved =
+                route.startsWith("$JS.") || route.startsWith("$SYS.") || (Management.isInbox(route) && !call.trusted());
         if (reserved || !Subjects.isValidLiteral(route)) {
             throw JsError.SNAPSHOT_DELIVER_SUBJECT_INVALID.raise();
         }

@@ -47,10 +47,7 @@ record Frame(Kind kind, long leader, long link, long number, ByteReader body) {
         return new ByteWriter(256).u8(kind.code).int64(leader).varint(link).varint(number);
     }
 
-    /**
-     * Null for anything else. A tenant can make the server publish to any subject, as with a push consumer, but never with
-     * such a reply.
-     */
+    /** Null for anything else. Only a node can name such a reply. */
     static Frame read(InboundMessage message) {
         if (message.reply() == null || !message.reply().startsWith(PREFIX) || message.payloadLength() == 0) {
             return null;
