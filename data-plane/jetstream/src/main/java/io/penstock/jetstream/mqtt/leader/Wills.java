@@ -152,7 +152,8 @@ final class Wills extends QueueTask {
             if (refused) {
                 queue.countDropped(MqttDrop.PUBLISH_LIMIT, 1);
             }
-            route(due, live, !refused);
+            // A mark that fits no queue still tells leaf links that the will is ours.
+            route(due, refused ? with(live, MqttHeaders.QUEUED, "0") : live, !refused);
         });
     }
 
