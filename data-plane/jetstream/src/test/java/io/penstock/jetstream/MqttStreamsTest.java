@@ -216,7 +216,7 @@ class MqttStreamsTest {
     @Test
     void theQueuesSettingsSurviveAnotherCreate() {
         String config = manage("CREATE", "{'name':'$MQTT/queue'}").get("config").toString();
-        assertThat(Answers.error(manage("UPDATE", config.replace("268435456", "4096"))))
+        assertThat(Answers.error(manage("UPDATE", config.replace(":268435456", ":4096"))))
                 .isZero();
 
         assertThat(manage("CREATE", "{'name':'$MQTT/queue'}")

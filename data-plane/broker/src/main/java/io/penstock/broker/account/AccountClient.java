@@ -41,6 +41,11 @@ final class AccountClient implements InternalClient {
     }
 
     @Override
+    public long maxConnections() {
+        return account.limits().maxConnections();
+    }
+
+    @Override
     public InternalSubscription subscribe(String pattern, InternalHandler handler) {
         return subscribeQueue(pattern, null, handler);
     }

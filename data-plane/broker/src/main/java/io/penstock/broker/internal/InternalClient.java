@@ -13,6 +13,11 @@ public interface InternalClient {
     /** Account this client is bound to. */
     String account();
 
+    /** The account's limit of connections, or -1 for none. */
+    default long maxConnections() {
+        return -1;
+    }
+
     /** Subscribes. The handler runs on the publisher's event loop and must not block. */
     InternalSubscription subscribe(String pattern, InternalHandler handler);
 

@@ -88,6 +88,11 @@ public final class AccountQuotas {
                         (reclaim, result) -> counter.count(key, reclaim, result)));
     }
 
+    /** Asks all nodes what the account's streams use or reserve. */
+    public void count(QuotaKey key, Consumer<Count> result) {
+        counter.count(key, false, result);
+    }
+
     public void limitsChanged() {
         quotas.values().forEach(Quota::reclaim);
     }

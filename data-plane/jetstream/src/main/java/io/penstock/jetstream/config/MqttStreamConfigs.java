@@ -1,13 +1,19 @@
 package io.penstock.jetstream.config;
 
+import io.penstock.broker.Management;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.protocol.jetstream.DiscardPolicy;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.mqtt.MqttStreams;
+import java.util.HashMap;
+import java.util.Map;
 
 /** The configurations with which the MQTT streams are created. */
 public final class MqttStreamConfigs {
+    /** The reply subject of an update that changes only the queue's default size. Nothing reads the answer. */
+    public static final String RESIZE_REPLY = Management.INBOX_PREFIX + "resize";
+
     private MqttStreamConfigs() {}
 
     /**
@@ -19,10 +25,8 @@ public final class MqttStreamConfigs {
         int replicas = replicas(asked.numReplicas(), limits, nodes);
         StreamConfig.Builder config = StreamConfig.builder().name(asked.name()).numReplicas(replicas);
         if (asked.name().equals(MqttStreams.QUEUE)) {
-            long bytes = queueBytes(limits, replicas);
-            return config.retention(RetentionPolicy.INTEREST)
-                    .maxBytes(nodeBytes > 1 ? Math.min(bytes, nodeBytes / 2) : bytes)
-                    .build();
+            return withDefaultSize(
+                    config.retention(RetentionPolicy.INTEREST).build(), queueBytes(limits, replicas, nodeBytes));
         }
         return config.maxMsgs(MqttStreams.MAX_RETAINED_TOPICS)
                 .maxMsgsPerSubject(1)
@@ -43,11 +47,23 @@ public final class MqttStreamConfigs {
         return replicas;
     }
 
-    private static long queueBytes(JetStreamLimits all, int replicas) {
+    public static boolean hasDefaultSize(StreamConfig queue) {
+        return Long.toString(queue.maxBytes()).equals(queue.metadata().get(MqttStreams.DEFAULT_SIZE_KEY));
+    }
+
+    public static StreamConfig withDefaultSize(StreamConfig queue, long bytes) {
+        Map<String, String> metadata = new HashMap<>(queue.metadata());
+        metadata.put(MqttStreams.DEFAULT_SIZE_KEY, Long.toString(bytes));
+        return queue.toBuilder().maxBytes(bytes).metadata(metadata).build();
+    }
+
+    /** The queue's default size. */
+    public static long queueBytes(JetStreamLimits all, int replicas, long nodeBytes) {
         JetStreamLimits limits = all.tiers().getOrDefault("R" + replicas, all);
-        return MqttStreams.defaultQueueBytes(
+        long bytes = MqttStreams.defaultQueueBytes(
                 limits.storageBytes(),
                 limits.storageMaxStreamBytes(),
                 all.tiers().isEmpty() ? replicas : 1);
+        return nodeBytes > 1 ? Math.min(bytes, nodeBytes / 2) : bytes;
     }
 }

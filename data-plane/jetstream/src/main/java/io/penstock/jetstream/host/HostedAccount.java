@@ -6,9 +6,11 @@ import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.AccountQuotas;
 import io.penstock.jetstream.account.Advisories;
+import io.penstock.jetstream.mqtt.leader.MqttLeader;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.stream.AccountStreams;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.function.Consumer;
 
 /** One account on one loop: its context, its streams there, and its requests. Owned by the loop. */
@@ -42,6 +44,11 @@ public final class HostedAccount {
             streams.suspensionChanged();
         }
         serve();
+        StreamLeader queue = stream(MqttStreams.QUEUE);
+        MqttLeader mqtt = queue == null ? null : queue.feature(MqttLeader.class);
+        if (mqtt != null) {
+            mqtt.limitsChanged();
+        }
     }
 
     /** Subscribes to everything, when this node serves and the account is enabled. */

@@ -18,14 +18,16 @@ final class OwnWrite implements Incoming, StreamQuota.Claim {
     private final StreamQuota quota;
     private final byte[] record;
     private final int cost;
+    private final boolean needsRoom;
     private final Waiter waiter;
     private StreamQuota.Verdict verdict = StreamQuota.Verdict.OPEN;
 
-    OwnWrite(StreamWriter stream, StreamQuota quota, byte[] record, int cost, Waiter waiter) {
+    OwnWrite(StreamWriter stream, StreamQuota quota, byte[] record, int cost, boolean needsRoom, Waiter waiter) {
         this.stream = stream;
         this.quota = quota;
         this.record = record;
         this.cost = cost;
+        this.needsRoom = needsRoom;
         this.waiter = waiter;
     }
 
@@ -112,6 +114,11 @@ final class OwnWrite implements Incoming, StreamQuota.Claim {
     @Override
     public long storedBytes() {
         return cost;
+    }
+
+    @Override
+    public boolean needsRoom() {
+        return needsRoom;
     }
 
     @Override

@@ -200,15 +200,15 @@ final class PublishPipeline {
     }
 
     /** See {@link StreamLeader#write}. */
-    void write(byte[] record, int cost, Waiter waiter) {
+    void write(byte[] record, int cost, boolean needsRoom, Waiter waiter) {
         writer.ingest().force(cost);
-        new OwnWrite(writer, quota, record, cost, waiter).run();
+        new OwnWrite(writer, quota, record, cost, needsRoom, waiter).run();
     }
 
     /** See {@link StreamLeader#storeOnce}. */
     void storeOnce(ProducerSequence produced, String subject, byte[] headers, byte[] payload, Consumer<ApiError> done) {
         byte[] record = PublishCommand.onceRecord(writer, produced, subject, headers, payload, 0);
-        write(record, record.length + StreamWriter.STORING_OVERHEAD, result -> {
+        write(record, record.length + StreamWriter.STORING_OVERHEAD, true, result -> {
             if (result instanceof PublishResult published) {
                 ApiError error = published.error;
                 writer.replies().republish(headers, payload, published);

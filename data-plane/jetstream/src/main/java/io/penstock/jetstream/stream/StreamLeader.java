@@ -131,7 +131,12 @@ public final class StreamLeader implements StreamEvents {
      * @param cost the most that the messages count for once stored; 0 when the record stores none
      */
     public void write(byte[] record, int cost, Waiter waiter) {
-        publishes.write(record, cost, waiter);
+        publishes.write(record, cost, true, waiter);
+    }
+
+    /** As {@link #write}, for a caller that keeps the stream within the account's storage itself. */
+    public void writeBeyondStorageLimit(byte[] record, int cost, Waiter waiter) {
+        publishes.write(record, cost, false, waiter);
     }
 
     /**

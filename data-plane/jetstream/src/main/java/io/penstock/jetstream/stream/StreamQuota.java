@@ -31,6 +31,11 @@ public final class StreamQuota {
     interface Claim extends Runnable {
         int cost();
 
+        /** If false, the claim is granted as soon as those before it are decided. */
+        default boolean needsRoom() {
+            return true;
+        }
+
         Verdict verdict();
 
         void verdict(Verdict decided);
@@ -107,8 +112,8 @@ public final class StreamQuota {
         if (limits != stream.account().limits() || config != stream.machine().config()) {
             configure();
         }
-        long amount = quota == null ? 0 : key.weigh(config, command.cost());
-        Verdict passed = quota == null ? Verdict.EXEMPT : Verdict.GRANTED;
+        long amount = quota == null || !command.needsRoom() ? 0 : key.weigh(config, command.cost());
+        Verdict passed = quota == null && command.needsRoom() ? Verdict.EXEMPT : Verdict.GRANTED;
         if (waitingBytes == 0) {
             if (quota == null || quota.tryTake(amount)) {
                 command.verdict(passed);

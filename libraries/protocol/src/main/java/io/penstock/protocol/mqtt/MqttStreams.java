@@ -13,6 +13,9 @@ public final class MqttStreams {
     public static final String RETAINED = "$MQTT/retained";
     public static final List<String> NAMES = List.of(QUEUE, RETAINED);
 
+    /** A key of the queue's metadata. While its value equals {@code max_bytes}, the size follows the account's limits. */
+    public static final String DEFAULT_SIZE_KEY = "penstock.default_max_bytes";
+
     public static final long DEFAULT_QUEUE_BYTES = 256L << 20;
     public static final int MAX_DEFAULT_REPLICAS = 3;
     public static final int MAX_RETAINED_TOPICS = 100_000;

@@ -70,7 +70,14 @@ public final class StreamAdmission {
     }
 
     public static StreamConfig forUpdate(ApiCall call, StreamConfig before, RequestBodies.StreamRequest request) {
-        StreamConfig wanted = AccountPolicy.update(call, before, request.config());
+        StreamConfig asked = request.config();
+        if (MqttStreamConfigs.RESIZE_REPLY.equals(call.reply())) {
+            // The queue's leader may not have seen the tenant's latest settings.
+            asked = MqttStreamConfigs.hasDefaultSize(before)
+                    ? MqttStreamConfigs.withDefaultSize(before, asked.maxBytes())
+                    : before;
+        }
+        StreamConfig wanted = AccountPolicy.update(call, before, asked);
         ArchiveChecks.check(call.account(), wanted, before);
         return rules(call.account(), wanted, request.pedantic()).checkUpdate(before, wanted);
     }

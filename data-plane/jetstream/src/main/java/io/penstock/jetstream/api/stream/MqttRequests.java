@@ -43,6 +43,9 @@ public final class MqttRequests {
                 .put("sessions", table.sessionCount())
                 .put("connected", table.connectedCount())
                 .put("shared_groups", table.groupCount())
+                .put(
+                        "max_sessions",
+                        MqttSessionTable.maxSessions(call.account().client().maxConnections()))
                 .put("counted_since", time(queue.machine().created()));
         ObjectNode counts = fields.putObject("dropped");
         ObjectNode times = fields.putObject("dropped_at");

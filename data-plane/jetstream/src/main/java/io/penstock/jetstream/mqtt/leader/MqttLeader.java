@@ -68,6 +68,7 @@ public final class MqttLeader implements StreamFeature {
         Connections connections = new Connections(queue, watches, wills, expiries);
         Nodes nodes = new Nodes(queue, connections);
         run = new Run(queue, watches, connections, new LinkServer(stream, nodes), new Sends(queue), wills, retained);
+        queue.limitsChanged();
         nodes.start();
         wills.start();
         expiries.schedule();
@@ -85,6 +86,17 @@ public final class MqttLeader implements StreamFeature {
             run.wills.stop();
             run.retained.close();
             run = null;
+        }
+    }
+
+    @Override
+    public void reconfigured() {
+        limitsChanged();
+    }
+
+    public void limitsChanged() {
+        if (run != null) {
+            run.queue.limitsChanged();
         }
     }
 

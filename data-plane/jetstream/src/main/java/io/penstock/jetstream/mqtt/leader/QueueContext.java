@@ -11,20 +11,25 @@ import io.penstock.jetstream.state.PublishResult;
 import io.penstock.jetstream.state.RecordApplier;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.header.HeaderEdits;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.mqtt.MqttDrop;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
 import io.penstock.jetstream.state.mqtt.MqttSessionTable;
+import io.penstock.jetstream.stream.PurgeRecord;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.jetstream.stream.StreamWriter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.mqtt.MqttHeaders;
 import io.penstock.storage.StreamStore;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The queue's log, timers and memory for one run of the leader. Nothing calls back after {@link #close}. */
 final class QueueContext {
@@ -33,10 +38,18 @@ final class QueueContext {
     /** Applying a step takes about as long as storing this many bytes. */
     private static final int STEP_WEIGHT_BYTES = 256;
 
+    private static final long POLL_NANOS = 1_000_000_000L;
+
+    /** No filter matches this: a level cannot contain {@code #}, and leading wildcards skip {@code $}. */
+    private static final String UNMATCHED_SUBJECT = "$#";
+
     private final StreamLeader stream;
     private final Runnable failed;
     private final Set<GroupLoop.Timer> timers = new HashSet<>();
     private final WaitList logRoom;
+    private final QueueSize size;
+    private final QueueStorage storage;
+    private boolean polling;
     private int unloggedSteps;
     private long chargedBytes;
     private boolean open = true;
@@ -45,6 +58,8 @@ final class QueueContext {
     QueueContext(StreamLeader stream, Runnable failed) {
         this.stream = stream;
         this.failed = failed;
+        this.size = new QueueSize(stream);
+        this.storage = new QueueStorage(stream, this::drop);
         this.logRoom = new WaitList(stream, () -> open && unloggedSteps < MAX_UNLOGGED_STEPS);
     }
 
@@ -108,22 +123,113 @@ final class QueueContext {
 
     /** Logs a record with a message, under the limits of a publish. A refusal may come before this returns. */
     void write(MqttRecord record, Consumer<MqttOutcome> done) {
-        write(RecordApplier.encode(stream.id(), record), done);
+        switch (record) {
+            case MqttRecord.Publish p ->
+                write(
+                        p.message(),
+                        message -> RecordApplier.encode(
+                                stream.id(),
+                                new MqttRecord.Publish(p.session(), p.epoch(), p.number(), p.packetId(), message)),
+                        done);
+            case MqttRecord.QueueWill will ->
+                write(
+                        will.message(),
+                        message -> RecordApplier.encode(stream.id(), new MqttRecord.QueueWill(will.will(), message)),
+                        done);
+            default -> throw new IllegalArgumentException("the record has no message: " + record);
+        }
     }
 
     /** Queues a message that comes from no session. */
     void write(MqttMessage message, Consumer<MqttOutcome> done) {
-        ByteWriter out = new ByteWriter(message.size() + 24)
-                .u8(RecordType.PUBLISH_V2.code())
-                .varint(stream.id());
-        out.latin(message.subject()).block(message.headers()).raw(message.payload(), 0, message.payload().length);
-        write(out.toBytes(), done);
+        write(
+                MqttRecord.Message.of(message.subject(), message.headers(), message.payload()),
+                this::publishRecord,
+                done);
     }
 
-    private void write(byte[] record, Consumer<MqttOutcome> done) {
-        if (open) {
-            stream.write(record, record.length + StreamWriter.STORING_OVERHEAD, new Pending(true, 0, done));
+    private byte[] publishRecord(MqttRecord.Message message) {
+        ByteWriter out = new ByteWriter(message.subject().length() + message.end() + 24);
+        message.encode(out.u8(RecordType.PUBLISH_V2.code()).varint(stream.id()));
+        return out.toBytes();
+    }
+
+    private void write(
+            MqttRecord.Message message, Function<MqttRecord.Message, byte[]> encoder, Consumer<MqttOutcome> done) {
+        if (!open) {
+            return;
         }
+        byte[] record = encoder.apply(message);
+        int cost = record.length + StreamWriter.STORING_OVERHEAD;
+        Pending pending = new Pending(true, 0, outcome -> {
+            done.accept(outcome);
+            storage.written(cost);
+            if (storage.isLarge()) {
+                pollLater();
+            }
+        });
+        if (storage.makesRoomFor(cost)) {
+            stream.writeBeyondStorageLimit(record, cost, pending);
+        } else if (!table().needs(Long.MAX_VALUE, message.subject())) {
+            byte[] empty = encoder.apply(emptied(message));
+            stream.writeBeyondStorageLimit(empty, empty.length + StreamWriter.STORING_OVERHEAD, pending);
+        } else if (size.refuses(cost)) {
+            done.accept(new MqttOutcome.Refused(JsError.STREAM_STORE_FAILED.of("maximum bytes exceeded")));
+        } else {
+            stream.write(record, cost, pending);
+        }
+    }
+
+    /** Keeps only the message's id. The queue stores nothing for it, but notes what it needs to recognise a repeat. */
+    private static MqttRecord.Message emptied(MqttRecord.Message message) {
+        String id = Headers.value(
+                Arrays.copyOfRange(message.bytes(), message.offset(), message.offset() + message.headersLength()),
+                "Nats-Msg-Id");
+        byte[] headers = id == null ? Headers.NONE : HeaderEdits.set(Headers.NONE, "Nats-Msg-Id", id);
+        return MqttRecord.Message.of(UNMATCHED_SUBJECT, headers, Headers.NONE);
+    }
+
+    /** Call at the start, and when the account's limits or the queue's settings have changed. */
+    void limitsChanged() {
+        if (open) {
+            storage.configure();
+            if (size.follow() || storage.isLarge()) {
+                pollLater();
+            }
+        }
+    }
+
+    private void pollLater() {
+        if (polling) {
+            return;
+        }
+        polling = true;
+        var _ = later(POLL_NANOS, () -> {
+            polling = false;
+            storage.poll();
+            if (size.follow() || storage.isLarge()) {
+                pollLater();
+            }
+        });
+    }
+
+    private void drop(PurgeRecord purge, Runnable then) {
+        purge.propose(stream.group(), stream.machine(), new Waiter() {
+            @Override
+            public void applied(ApplyResult result) {
+                if (result instanceof ApplyResult.Count(long messages) && messages > 0) {
+                    countDropped(MqttDrop.QUEUE_FULL, messages);
+                }
+                if (open) {
+                    then.run();
+                }
+            }
+
+            @Override
+            public void unknown(Throwable cause) {
+                fail();
+            }
+        });
     }
 
     void countDropped(MqttDrop reason, long messages) {
@@ -168,6 +274,7 @@ final class QueueContext {
     void close() {
         charge(-chargedBytes);
         open = false;
+        storage.close();
         timers.forEach(GroupLoop.Timer::cancel);
         timers.clear();
     }

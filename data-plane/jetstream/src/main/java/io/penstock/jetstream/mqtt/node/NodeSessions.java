@@ -6,6 +6,7 @@ import io.penstock.broker.mqtt.port.MqttSessions;
 import io.penstock.broker.mqtt.port.SessionListener;
 import io.penstock.broker.options.MqttOptions;
 import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.jetstream.state.mqtt.MqttSessionTable;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -14,9 +15,6 @@ import java.util.function.ToLongFunction;
 
 /** Attaches this node's MQTT connections to their sessions. Any thread. */
 public final class NodeSessions implements MqttSessions {
-    /** Sessions and shared groups of one account, whatever its limit of connections. */
-    private static final int MAX_SESSIONS = 100_000;
-
     private final GroupHosts hosts;
     private final Supplier<MqttOptions> options;
     private final ToLongFunction<String> maxConnections;
@@ -33,14 +31,14 @@ public final class NodeSessions implements MqttSessions {
     @Override
     public MqttSession attach(String account, Attach request, SessionListener listener) {
         AccountLinks links = accounts.computeIfAbsent(
-                account, _ -> new AccountLinks(hosts, account, options, () -> maxSessions(account)));
+                account,
+                _ -> new AccountLinks(
+                        hosts,
+                        account,
+                        options,
+                        () -> MqttSessionTable.maxSessions(maxConnections.applyAsLong(account))));
         NodeSession session = new NodeSession(links, connections.incrementAndGet(), request, listener);
         links.loop().execute(() -> session.connect(request));
         return session;
-    }
-
-    private int maxSessions(String account) {
-        long limit = maxConnections.applyAsLong(account);
-        return limit < 0 || limit > MAX_SESSIONS / 2 ? MAX_SESSIONS : (int) (2 * limit);
     }
 }

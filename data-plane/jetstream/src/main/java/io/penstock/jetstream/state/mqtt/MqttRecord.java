@@ -31,7 +31,7 @@ public sealed interface MqttRecord {
             return new Message(subject, headers.length, bytes, 0, bytes.length);
         }
 
-        void encode(ByteWriter out) {
+        public void encode(ByteWriter out) {
             out.latin(subject).varint(headersLength).raw(bytes, offset, end - offset);
         }
 

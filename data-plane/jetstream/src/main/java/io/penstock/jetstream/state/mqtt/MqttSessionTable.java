@@ -79,6 +79,11 @@ public final class MqttSessionTable {
         return sessions.size();
     }
 
+    /** The sessions and shared groups that an account with this limit of connections may have. */
+    public static int maxSessions(long limit) {
+        return limit < 0 || limit > MAX_SESSIONS / 2 ? MAX_SESSIONS : (int) (2 * limit);
+    }
+
     public int groupCount() {
         return groups.size();
     }

@@ -1,0 +1,187 @@
+package io.penstock.jetstream.mqtt.leader;
+
+import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.account.Resources;
+import io.penstock.jetstream.quota.QuotaKey;
+import io.penstock.jetstream.stream.PurgeRecord;
+import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.jetstream.DiscardPolicy;
+import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.storage.StreamStore;
+import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
+
+/**
+ * Drops the oldest messages of a queue with discard old before it fills the account's storage. All amounts are bytes of
+ * one replica. Owned by the loop.
+ */
+final class QueueStorage {
+    /** The most that the queue leaves free for the account's streams. */
+    private static final long MAX_HEADROOM_BYTES = 16 << 20;
+
+    /** Once this much has been written during one check, publishes meet the account's limit again. */
+    private static final long MAX_UNCHECKED_BYTES = 16 << 20;
+
+    /** Only a count shows a new reservation. */
+    private static final long RECOUNT_NANOS = 60_000_000_000L;
+
+    private final StreamLeader stream;
+    private final AccountContext account;
+    private final BiConsumer<PurgeRecord, Runnable> drop;
+
+    /** Negative if the queue has no limit to stay within. */
+    private long limit = -1;
+
+    private boolean limitOfNode;
+
+    /** What the other streams left of the limit at the last check. */
+    private long free;
+
+    private long usedAtCheck;
+    private long recountAt;
+    private long unchecked;
+    private boolean checking;
+
+    /** @param drop logs a purge, counts its messages and calls back */
+    QueueStorage(StreamLeader stream, BiConsumer<PurgeRecord, Runnable> drop) {
+        this.stream = stream;
+        this.account = stream.account();
+        this.drop = drop;
+    }
+
+    /** Reads the account's limits and the queue's settings. */
+    void configure() {
+        JetStreamLimits limits = Resources.limits(account, config().numReplicas());
+        recountAt = stream.group().loop().steady();
+        if (limits == null
+                || config().discard() != DiscardPolicy.OLD
+                || account.restriction().blocksGrowth()) {
+            limit = -1;
+            return;
+        }
+        // In the service, other tenants can fill the node, and that must drop nothing here.
+        limitOfNode = limits.storageBytes() < 0 && !account.limits().pooled();
+        limit = limitOfNode
+                ? stream.group().options().maxStorage()
+                : Math.floorDiv(limits.storageBytes(), Resources.times(account, config()));
+    }
+
+    /** Whether a message may pass the account's limit, because older ones will be dropped for it. */
+    boolean makesRoomFor(int bytes) {
+        return limit > 0 && bytes <= allowed() && unchecked <= MAX_UNCHECKED_BYTES;
+    }
+
+    void written(int bytes) {
+        unchecked += bytes;
+        if (unchecked > Math.max(kept(), tolerance())) {
+            check();
+        }
+    }
+
+    /** Whether the queue holds enough that it may have to drop messages. */
+    boolean isLarge() {
+        return limit > 0 && store().bytes() > kept();
+    }
+
+    /** Checks the queue unless little has changed. */
+    void poll() {
+        if (isLarge()
+                && (store().bytes() > allowed()
+                        || Math.abs(used() - usedAtCheck) > tolerance()
+                        || stream.group().loop().steady() - recountAt >= 0)) {
+            check();
+        }
+    }
+
+    private void check() {
+        if (checking) {
+            return;
+        }
+        unchecked = 0;
+        if (isLarge()) {
+            checking = true;
+            usedAtCheck = used();
+            recountAt = stream.group().loop().steady() + RECOUNT_NANOS;
+            countOthers(others -> {
+                free = Math.max(0, limit - others);
+                dropUpTo(excess() > 0 ? store().rangeEnd(store().state().firstSequence(), excess()) : 0);
+            });
+        }
+    }
+
+    private void countOthers(LongConsumer result) {
+        long own = store().bytes();
+        long reported = usedAtCheck - own;
+        if (limitOfNode) {
+            result.accept(reported);
+            return;
+        }
+        StreamConfig config = config();
+        boolean pooled = account.limits().pooled();
+        int times = Resources.times(account, config);
+        account.quotas().count(QuotaKey.bytes(account.limits(), config), count -> {
+            long others = count.used() / times - count.streams().getOrDefault(config.name(), own);
+            if (limit <= 0) {
+                checking = false;
+                return;
+            }
+            // Reservations bind only in a pool. Reports alone can show a stream twice after a change of leader.
+            result.accept(pooled ? others : Math.min(others, reported));
+        });
+    }
+
+    private void dropUpTo(long last) {
+        long first = store().state().firstSequence();
+        if (excess() <= 0 || first > last) {
+            checking = false;
+            written(0);
+            return;
+        }
+        long end = Math.min(last, store().sliceEnd(first, PurgeRecord.slice(store())));
+        drop.accept(new PurgeRecord(SubjectFilter.ALL, end + 1, 0, 0), () -> dropUpTo(last));
+    }
+
+    /** Ignores a count that is under way. */
+    void close() {
+        limit = -1;
+    }
+
+    private long used() {
+        account.loopContext().settle();
+        return limitOfNode
+                ? account.node().storedBytes(false)
+                : Resources.used(account, config()) / Resources.times(account, config());
+    }
+
+    private long excess() {
+        return limit > 0 ? store().bytes() - allowed() : 0;
+    }
+
+    private long allowed() {
+        return Math.max(kept(), free - Math.min(headroom(), free / 2));
+    }
+
+    private long headroom() {
+        return Math.min(limit / 16, MAX_HEADROOM_BYTES);
+    }
+
+    /** What the queue may hold even in a full account, so that connected subscribers still get their messages. */
+    private long kept() {
+        return headroom() / 16;
+    }
+
+    /** How much the account's usage may change between two checks. */
+    private long tolerance() {
+        return Math.max(0, free - allowed()) / 4;
+    }
+
+    private StreamConfig config() {
+        return stream.machine().config();
+    }
+
+    private StreamStore store() {
+        return stream.machine().store();
+    }
+}
