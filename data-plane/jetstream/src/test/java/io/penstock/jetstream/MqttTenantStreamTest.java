@@ -185,16 +185,23 @@ class MqttTenantStreamTest {
             assertThat(publish(device, "s.a")).isEqualTo(Outcome.ACKNOWLEDGES);
         }
 
-        @ParameterizedTest
-        @ValueSource(booleans = {false, true})
-        void aStreamCreatedBehindAPartitionIsNotMissed(boolean restart) {
+        @Test
+        void aLostRegionStopsOnlyTheTopicsOfItsStreams() {
+            create();
+            regions.run(SECOND);
+            regions.cut(west);
+            assertThat(publish(device, "t")).isEqualTo(Outcome.ACKNOWLEDGES);
+            assertThat(Answers.error(send("t"))).isZero();
+            assertThat(publish(device, "s.a")).isEqualTo(Outcome.AWAITS_STREAM);
+        }
+
+        @Test
+        void aRestartedNodeDoesNotTrustItsSavedCopyOfARegion() {
             east.a.stream("HOME", "");
             regions.cut(west);
             create();
             regions.run(30 * SECOND);
-            if (restart) {
-                east.restart();
-            }
+            east.restart();
             assertThat(publish(connect(null), "s.a")).isEqualTo(Outcome.CLOSES);
             assertThat(publish(connect(null), "HOME")).isEqualTo(Outcome.AWAITS_STREAM);
             assertThat(publish(connect(null), "s.a", regions::heal)).isEqualTo(Outcome.AWAITS_STREAM);
@@ -204,10 +211,12 @@ class MqttTenantStreamTest {
         void withoutNamedRegionsThoseWithStreamsMustAnswer() {
             regions.limit(TestingNode.UNLIMITED);
             west.a.stream("OLD", "");
+            regions.run(5 * SECOND);
             regions.gateways.silent.add("west");
+            east.restart();
             regions.run(30 * SECOND);
             create();
-            assertThat(publish(device, "s.a")).isEqualTo(Outcome.CLOSES);
+            assertThat(publish(connect(null), "s.a")).isEqualTo(Outcome.CLOSES);
         }
 
         @Test
@@ -235,8 +244,9 @@ class MqttTenantStreamTest {
         @Test
         void aSendFailsWithoutItsStreamAndARepeatStoresItOnce() {
             device.subscribe("s/#");
-            regions.cut(west);
             create();
+            regions.run(SECOND);
+            regions.cut(west);
             assertThat(send("s.a").at("/error/code").asInt()).isEqualTo(503);
             regions.heal();
             for (int i = 0; i < 2; i++) {
@@ -249,15 +259,17 @@ class MqttTenantStreamTest {
 
         @Test
         void sendsThatWaitAreBounded() {
+            create();
+            regions.run(SECOND);
             regions.cut(west);
             List<TestingNode.Message> last = List.of();
             for (int i = 0; i < 19; i++) {
-                last = east.a.send("$MQTT.send.t", "x".repeat(1_000_000), "Nats-Msg-Id", "same");
+                last = east.a.send("$MQTT.send.s.a", "x".repeat(1_000_000), "Nats-Msg-Id", "same");
                 regions.run(SECOND / 100);
             }
             assertThat(TestingNode.json(last.getFirst()).at("/error/code").asInt())
                     .isEqualTo(429);
-            regions.heal();
+            regions.run(5 * SECOND);
             assertThat(Answers.error(send("t"))).isZero();
         }
 
@@ -272,8 +284,9 @@ class MqttTenantStreamTest {
         @ParameterizedTest
         @ValueSource(booleans = {false, true})
         void aWillReachesAStreamThatWasCutOff(boolean restart) {
-            regions.cut(west);
             create();
+            regions.run(SECOND);
+            regions.cut(west);
             dieWithWill("s.a");
             if (restart) {
                 east.restart();

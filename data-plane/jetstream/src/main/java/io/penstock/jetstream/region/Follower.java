@@ -40,6 +40,7 @@ final class Follower {
     private boolean connected;
     private int silentTicks;
     private boolean inSync;
+    private boolean readSinceStart;
     private volatile boolean reachable;
 
     Follower(String region, RegionCopy copy, RegionRpc rpc, GroupLoop loop) {
@@ -70,6 +71,11 @@ final class Follower {
     /** Whether the region has been silent for 4 s. A gateway that has just closed, or not opened yet, is not enough. */
     boolean isSilent() {
         return silentTicks >= MAX_SILENT_TICKS;
+    }
+
+    /** Whether this process has read the whole log. Until then the copy comes from a file of any age. */
+    boolean readSinceStart() {
+        return readSinceStart;
     }
 
     void connected(boolean now) {
@@ -170,6 +176,7 @@ final class Follower {
                 LOG.info("JetStream received the stream list of region {}", region);
             }
             inSync = reachable;
+            readSinceStart = true;
             head = head.epoch() == read.epoch() ? head : read;
             finish(true);
         });

@@ -148,8 +148,8 @@ final class OtherRegions {
     }
 
     /**
-     * As {@link #sync}, and tells whether every region answered. A silent region is left out if the account's claims do
-     * not name it and the account has no known stream there.
+     * As {@link #sync}, and tells whether every region answered. A silent region counts with its last known streams, so
+     * that its loss does not stop the others. If the account uses that region, this process must have read its log once.
      */
     void catchUp(HostedAccount account, Consumer<Boolean> done) {
         if (account.limits() == null) {
@@ -161,9 +161,8 @@ final class OtherRegions {
         Countdown all = new Countdown(() -> done.accept(current[0]));
         for (String region : of(account)) {
             Follower follower = followers.get(region);
-            if (!follower.isSilent()
-                    || !named.isEmpty()
-                    || account.context().remote().hasStreamsIn(region)) {
+            boolean used = !named.isEmpty() || account.context().remote().hasStreamsIn(region);
+            if (!follower.isSilent() || (used && !follower.readSinceStart())) {
                 Runnable part = all.part();
                 follower.sync(() -> {
                     current[0] &= follower.inSync();
