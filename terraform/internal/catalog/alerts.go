@@ -98,6 +98,7 @@ var findingKinds = words{
 	"no_byte_limit", "memory_in_production", "one_replica_in_production", "no_replica_to_spare", "edge_site_flapping", "credential_unused",
 	"credential_expiring", "dead_letters_waiting", "dead_letters_refused", "origin_stalled", "edge_site_disconnected",
 	"snapshot_failed", "archive_full", "connector_stalled", "schema_violations",
+	"mqtt_messages_dropped", "mqtt_publishes_refused", "mqtt_sessions_full", "mqtt_retained_full",
 }
 
 func (w words) Describe() string { return "Any of `" + strings.Join(w, "`, `") + "`" }

@@ -45,6 +45,10 @@ resource "penstock_mqtt_settings" "s" {
 			Check:             resource.TestCheckResourceAttr(settings, "queue_discard", "old"),
 			ConfigStateChecks: []statecheck.StateCheck{passwords.AddStateValue(device, tfjsonpath.New("password"))},
 		},
+		{
+			Config: config("a/#", true, "2", `queue_max_bytes = "128MiB"`),
+			Check:  resource.TestCheckResourceAttr(settings, "queue_size_is_default", "false"),
+		},
 		{Config: config("b/#", false, "2", ""), Check: resource.TestCheckNoResourceAttr(device, "password")},
 	}})
 }

@@ -19,6 +19,8 @@ export const FINDINGS: Record<FindingKind, string> = {
   schema_violations: 'Schema violations',
   mqtt_messages_dropped: 'Dropped MQTT messages',
   mqtt_publishes_refused: 'Refused MQTT publishes',
+  mqtt_sessions_full: 'MQTT sessions near their limit',
+  mqtt_retained_full: 'Retained MQTT topics near their limit',
   edge_site_disconnected: 'Disconnected edge site',
   snapshot_failed: 'Failed scheduled snapshot',
   archive_full: 'Full or nearly full archive',

@@ -7184,7 +7184,7 @@ export interface components {
             max_bytes: number | null;
         };
         /** @enum {string} */
-        FindingKind: "ack_wait_too_short" | "redelivery_storm" | "no_max_deliver" | "no_dead_letters" | "abandoned_consumer" | "dropping_unread" | "refused_publishes" | "no_byte_limit" | "memory_in_production" | "one_replica_in_production" | "no_replica_to_spare" | "edge_site_flapping" | "credential_unused" | "credential_expiring" | "dead_letters_waiting" | "dead_letters_refused" | "origin_stalled" | "edge_site_disconnected" | "connector_stalled" | "snapshot_failed" | "archive_full" | "schema_violations" | "mqtt_messages_dropped" | "mqtt_publishes_refused";
+        FindingKind: "ack_wait_too_short" | "redelivery_storm" | "no_max_deliver" | "no_dead_letters" | "abandoned_consumer" | "dropping_unread" | "refused_publishes" | "no_byte_limit" | "memory_in_production" | "one_replica_in_production" | "no_replica_to_spare" | "edge_site_flapping" | "credential_unused" | "credential_expiring" | "dead_letters_waiting" | "dead_letters_refused" | "origin_stalled" | "edge_site_disconnected" | "connector_stalled" | "snapshot_failed" | "archive_full" | "schema_violations" | "mqtt_messages_dropped" | "mqtt_publishes_refused" | "mqtt_sessions_full" | "mqtt_retained_full";
         /** @description What a finding or an alert is about. */
         FindingTarget: {
             /** @enum {string} */
@@ -8410,7 +8410,7 @@ export interface components {
         MqttPatch: {
             /**
              * Format: int64
-             * @description Size of the queue of QoS 1 and 2 messages; 256 MiB by default. Only stored bytes count against the account.
+             * @description Size of the queue of QoS 1 and 2 messages; by default half of the account's storage, up to 256 MiB. Only stored bytes count against the account.
              */
             queue_max_bytes?: number | null;
             /**
@@ -8464,6 +8464,13 @@ export interface components {
             /** Format: int64 */
             connected_sessions: number;
             /** Format: int64 */
+            shared_groups: number;
+            /**
+             * Format: int64
+             * @description The limit of sessions and shared groups together. Null before first use.
+             */
+            max_sessions: number | null;
+            /** Format: int64 */
             queued_messages: number;
             /** Format: int64 */
             queued_bytes: number;
@@ -8475,6 +8482,8 @@ export interface components {
             dropped: components["schemas"]["MqttDrops"][];
             /** Format: int64 */
             queue_max_bytes: number;
+            /** @description Whether `queue_max_bytes` follows the account's limits. */
+            queue_size_is_default: boolean;
             /** @enum {string} */
             queue_discard: "old" | "new";
             /** @description Of the settings. */

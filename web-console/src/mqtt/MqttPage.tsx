@@ -44,6 +44,11 @@ export function MqttPage() {
     <>
       {url ? <Copyable text={url} what="MQTT address" /> : null}
       {status ? <span>{count(status.connected_sessions)} connected</span> : null}
+      {status?.max_sessions ? (
+        <span>
+          {count(status.sessions + status.shared_groups)} of {count(status.max_sessions)} sessions and shared groups
+        </span>
+      ) : null}
       {lost ? (
         <Link to={ROUTE} params={{ account }} search={{ tab: 'queue' }}>
           <StateMark state="watch">{plural(lost, 'message')} dropped or refused</StateMark>

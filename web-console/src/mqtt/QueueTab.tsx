@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import { useDenied } from '../frame/permissions';
 import { bytes, bytesOf, count, plural } from '../lib/format';
-import { problemOf, required, valueOf } from '../lib/typed/reading';
+import { problemOf, valueOf } from '../lib/typed/reading';
 import { readSize, sizeField } from '../lib/typed/size';
 import { Button } from '../ui/Button';
 import { type Column, DataTable } from '../ui/DataTable';
@@ -26,6 +26,8 @@ const COLUMNS: Column<Status['dropped'][number]>[] = [
   { id: 'count', header: 'Messages', className: 'num', cell: (row) => count(row.count) },
 ];
 
+const chosenSize = (status: Status) => (status.queue_size_is_default ? null : status.queue_max_bytes);
+
 export function QueueTab({ account }: { account: string }) {
   const query = useStatus(account);
   const denied = useDenied('streams:write');
@@ -38,7 +40,7 @@ export function QueueTab({ account }: { account: string }) {
           <span className="line">
             <CopyTerraform
               kind="mqtt_settings"
-              object={{ ...status, account_id: account }}
+              object={{ ...status, account_id: account, queue_max_bytes: chosenSize(status) }}
               what="the MQTT queue"
               size="compact"
             />
@@ -60,6 +62,8 @@ export function QueueTab({ account }: { account: string }) {
                 <dd>
                   {plural(status.queued_messages, 'message')}, {bytesOf(status.queued_bytes, status.queue_max_bytes)}
                 </dd>
+                <dt>Size</dt>
+                <dd>{status.queue_size_is_default ? 'Follows the account’s storage' : 'Fixed'}</dd>
                 <dt>When full</dt>
                 <dd>{DISCARD.find(({ value }) => value === status.queue_discard)?.label}</dd>
               </dl>
@@ -85,12 +89,13 @@ export function QueueTab({ account }: { account: string }) {
 }
 
 function QueueDialog({ account, status, onClose }: { account: string; status: Status; onClose: () => void }) {
-  const [size, setSize] = useState(() => sizeField(status.queue_max_bytes, 'MB'));
+  const [size, setSize] = useState(() => sizeField(chosenSize(status) ?? -1, 'MB'));
   const [discard, setDiscard] = useState(status.queue_discard);
   const change = useChangeQueue(account, status.etag);
-  const reading = required(readSize(size.text, size.unit), 'Give a size.');
+  const reading = readSize(size.text, size.unit);
   const limit = valueOf(reading) ?? status.queue_max_bytes;
   const drops = discard === 'old' && limit < status.queued_bytes;
+  const mayDrop = discard === 'old' && reading.state === 'empty' && !status.queue_size_is_default;
   const saved = () => {
     noteDone('Queue saved.');
     onClose();
@@ -100,16 +105,18 @@ function QueueDialog({ account, status, onClose }: { account: string; status: St
       opened
       onClose={onClose}
       title="Edit queue"
-      lead="All sessions share it. Only what it holds counts towards the account’s storage."
+      lead="All sessions share it. Only what it holds counts towards the account’s storage. Without a size it gets half of that storage, up to 256 MiB."
       act={drops ? 'Save and drop messages' : 'Save queue'}
       danger={drops}
       blocked={problemOf(reading) ?? null}
       call={change.call}
-      onSubmit={() => change.mutate({ queue_max_bytes: limit, queue_discard: discard }, { onSuccess: saved })}
+      onSubmit={() =>
+        change.mutate({ queue_max_bytes: valueOf(reading), queue_discard: discard }, { onSuccess: saved })
+      }
     >
       <SizeField
         label="Size"
-        placeholder=""
+        placeholder="Default"
         value={size.text}
         unit={size.unit}
         onChange={(text) => setSize((old) => ({ ...old, text }))}
@@ -122,6 +129,11 @@ function QueueDialog({ account, status, onClose }: { account: string; status: St
           ? 'Publishers go on, and a device that stays offline loses its oldest messages.'
           : 'Queued messages stay, but one offline device can fill the queue and stop publishers.'}
       </p>
+      {mayDrop ? (
+        <p className="small ink2">
+          If the default size is smaller than what is queued, saving drops the oldest messages.
+        </p>
+      ) : null}
       {drops ? (
         <Note tone="watch" title={`The queue holds ${bytes(status.queued_bytes)}`}>
           Saving drops its oldest messages until the rest fits, which has no undo.

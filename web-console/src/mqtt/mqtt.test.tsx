@@ -50,3 +50,13 @@ it('warns before a smaller queue drops messages, and saves the chosen unit', asy
   await screen.findByText('Queue saved.');
   expect(api.state.mqtt.settings.queue_max_bytes).toBe(2e9);
 });
+
+it('shows the limit of sessions, and keeps the default size when only the discard policy changes', async () => {
+  const { api, user } = open('?tab=queue');
+  await screen.findByText('2 of 200 sessions and shared groups');
+  await user.click(await screen.findByText('Edit queue'));
+  await user.click((await dialog()).getByText('Refuse new ones'));
+  await user.click(screen.getByText('Save queue'));
+  await screen.findByText('Refuse new ones', { selector: 'dd' });
+  expect(api.state.mqtt.settings).toEqual({ queue_max_bytes: null, queue_discard: 'new' });
+});

@@ -42,11 +42,11 @@ export interface MqttState {
   devices: Device[];
   sessions: Session[];
   retained: Retained[];
-  settings: Pick<Status, 'queue_max_bytes' | 'queue_discard'>;
+  settings: Pick<Status, 'queue_discard'> & { queue_max_bytes: number | null };
 }
 
 export function unusedMqtt(): MqttState {
-  return { devices: [], sessions: [], retained: [], settings: { queue_max_bytes: 2 ** 28, queue_discard: 'old' } };
+  return { devices: [], sessions: [], retained: [], settings: { queue_max_bytes: null, queue_discard: 'old' } };
 }
 
 export function usedMqtt(): MqttState {
@@ -60,6 +60,8 @@ function status({ sessions, retained, settings }: MqttState): Status {
     started,
     sessions: sessions.length,
     connected_sessions: sessions.filter((session) => session.connected).length,
+    shared_groups: 0,
+    max_sessions: started ? 200 : null,
     queued_messages: started ? 48_210 : 0,
     queued_bytes: started ? 31_457_280 : 0,
     retained_messages: retained.length,
@@ -69,6 +71,8 @@ function status({ sessions, retained, settings }: MqttState): Status {
       : [],
     etag: '"1"',
     ...settings,
+    queue_max_bytes: settings.queue_max_bytes ?? 2 ** 28,
+    queue_size_is_default: settings.queue_max_bytes === null,
   };
 }
 

@@ -112,14 +112,7 @@ class RealMqttTest extends PlanTest {
         run(device.text("subscribe_command") + " -c -E -i absent");
         assertThat(run(device.text("publish_command") + " --repeat 40")).isEmpty();
         RealClient.until(tenant.api(), mqtt, "dropped.0.reason", "queue_full");
-        await(() -> {
-            tenant.api().post(tenant.accountPath() + "/advisor/actions/check", Map.of());
-            return tenant.api()
-                    .get(tenant.accountPath() + "/findings")
-                    .raw()
-                    .body()
-                    .contains("mqtt_messages_dropped");
-        });
+        awaitFinding("mqtt_messages_dropped");
 
         String streams = tenant.accountPath() + "/streams";
         assertThat(tenant.api().get(streams).body().path("data")).isEmpty();
@@ -133,10 +126,16 @@ class RealMqttTest extends PlanTest {
                 .isEqualTo(422);
 
         succeeded(setLimits(tenant, tenant.account(), storage(6_000_000)));
+        succeeded(tenant.api().patch(mqtt, Collections.singletonMap("queue_max_bytes", null)));
+        RealClient.until(tenant.api(), mqtt, "queue_max_bytes", "3000000");
+        succeeded(setLimits(tenant, tenant.account(), storage(4_000_000)));
+        assertThat(RealClient.until(tenant.api(), mqtt, "queue_max_bytes", "2000000")
+                        .text("queue_size_is_default"))
+                .isEqualTo("true");
         assertThat(tenant.api()
-                        .patch(mqtt, Collections.singletonMap("queue_max_bytes", null))
-                        .text("queue_max_bytes"))
-                .isEqualTo("3000000");
+                        .patch(mqtt, Map.of("queue_max_bytes", 2_000_000))
+                        .text("queue_size_is_default"))
+                .isEqualTo("false");
         succeeded(tenant.api().delete(mqtt, "If-Match", "*"));
         assertThat(listed(tenant, "sessions?", "client_id")).isEmpty();
         assertThat(run(device.text("publish_command") + " -r")).isEmpty();
@@ -156,6 +155,19 @@ class RealMqttTest extends PlanTest {
                     .valueStream()
                     .anyMatch(event -> event.path("type").asText().equals("limit")
                             && event.path("reason").asText().contains("4 MQTT sessions"));
+        });
+        assertThat(tenant.api().get(mqtt).text("max_sessions")).isEqualTo("4");
+        awaitFinding("mqtt_sessions_full");
+    }
+
+    private void awaitFinding(String kind) {
+        await(() -> {
+            tenant.api().post(tenant.accountPath() + "/advisor/actions/check", Map.of());
+            return tenant.api()
+                    .get(tenant.accountPath() + "/findings")
+                    .raw()
+                    .body()
+                    .contains(kind);
         });
     }
 

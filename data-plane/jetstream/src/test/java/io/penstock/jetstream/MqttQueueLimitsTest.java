@@ -158,6 +158,19 @@ class MqttQueueLimitsTest {
     }
 
     @Test
+    void aBurstLargerThanTheAccountIsAcceptedAndDroppedInSlices() {
+        start(Limit.POOLED, 50_000);
+        chooseSize(1L << 30);
+        List<String> sent =
+                IntStream.range(0, 10_000).mapToObj(Integer::toString).toList();
+        sent.forEach(payload -> publisher.session.publish(message("t", payload), 1, 1, _ -> {}));
+        node.loop.advance(2 * SECOND);
+
+        assertThat(queue().store().bytes()).isLessThan(50_000);
+        assertKeptTheNewestAndCountedTheRest(sent);
+    }
+
+    @Test
     void aFullAccountKeepsASmallQueue() {
         start(Limit.POOLED, 1_024_000);
         node.createStream("S", "\"max_bytes\":1024000");

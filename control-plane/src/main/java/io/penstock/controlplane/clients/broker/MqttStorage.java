@@ -38,9 +38,13 @@ public final class MqttStorage {
         return MqttStreams.NAMES.stream().flatMap(name -> info(name).stream()).toList();
     }
 
-    /** The counts of sessions and dropped messages; a missing node before first use. */
+    /** The counts of sessions and dropped messages, and the state of the {@code retained} stream; a missing node before first use. */
     public JsonNode counts() {
-        return askQueue("MQTT_STATUS", null);
+        JsonNode counts = askQueue("MQTT_STATUS", null);
+        if (counts instanceof ObjectNode fields) {
+            info(MqttStreams.RETAINED).ifPresent(info -> fields.set("retained", info.path("state")));
+        }
+        return counts;
     }
 
     /** A missing node without a queue. That is checked first, because older nodes do not answer these requests. */
@@ -50,8 +54,8 @@ public final class MqttStorage {
                 .orElse(MissingNode.getInstance());
     }
 
-    /** Creates the queue if needed. A null size keeps the present one. */
-    public JsonNode configureQueue(Long maxBytes, String discard) {
+    /** Creates the queue if needed. A null size keeps the present one, and a default size follows the limits. */
+    public JsonNode configureQueue(Long maxBytes, boolean isDefault, String discard) {
         JsonNode queue = info(MqttStreams.QUEUE)
                 .orElseGet(() -> jetStream.ensure(
                         account,
@@ -60,6 +64,10 @@ public final class MqttStorage {
         ObjectNode config = queue.path("config").deepCopy();
         if (maxBytes != null) {
             config.put("max_bytes", maxBytes);
+            MetadataFlag.remove(config, MqttStreams.DEFAULT_SIZE_KEY);
+            if (isDefault) {
+                config.withObjectProperty("metadata").put(MqttStreams.DEFAULT_SIZE_KEY, maxBytes.toString());
+            }
         }
         return jetStream.ensure(account, "STREAM.UPDATE." + MqttStreams.QUEUE, config.put("discard", discard));
     }

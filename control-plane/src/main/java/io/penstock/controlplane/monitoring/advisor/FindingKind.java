@@ -28,7 +28,9 @@ public enum FindingKind {
     ARCHIVE_FULL(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
     SCHEMA_VIOLATIONS(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
     MQTT_MESSAGES_DROPPED(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
-    MQTT_PUBLISHES_REFUSED(Permission.STREAMS_READ, Permission.STREAMS_WRITE);
+    MQTT_PUBLISHES_REFUSED(Permission.STREAMS_READ, Permission.STREAMS_WRITE),
+    MQTT_SESSIONS_FULL(Permission.CONSUMERS_READ, Permission.CONSUMERS_WRITE),
+    MQTT_RETAINED_FULL(Permission.STREAMS_READ, Permission.STREAMS_WRITE);
 
     private final Permission read;
     private final Permission write;
@@ -57,7 +59,9 @@ public enum FindingKind {
                 || this == ARCHIVE_FULL
                 || this == SCHEMA_VIOLATIONS
                 || this == MQTT_MESSAGES_DROPPED
-                || this == MQTT_PUBLISHES_REFUSED;
+                || this == MQTT_PUBLISHES_REFUSED
+                || this == MQTT_SESSIONS_FULL
+                || this == MQTT_RETAINED_FULL;
     }
 
     @JsonValue

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 
 /** The findings on work that has stopped: dead letters, stalled origins and connectors, failed snapshots, a full archive and lost sites. Pure. */
 final class IncidentRules {
-    private static final double NEARLY_FULL = 0.9;
+    static final double NEARLY_FULL = 0.9;
 
     private final Facts facts;
     private final Duration outageAfter;

@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.monitoring.advisor.Finding.Evidence;
 import io.penstock.controlplane.monitoring.advisor.Finding.Severity;
 import io.penstock.controlplane.streams.mqtt.MqttDrops;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
-/** The findings on MQTT messages that the broker dropped or refused. Pure. */
+/** The findings on MQTT's limits, and on messages that the broker dropped or refused. Pure. */
 final class MqttRules {
 
     private MqttRules() {}
@@ -16,9 +18,12 @@ final class MqttRules {
         if (facts.mqtt().isEmpty()) {
             verdicts.undecided(FindingKind.MQTT_MESSAGES_DROPPED);
             verdicts.undecided(FindingKind.MQTT_PUBLISHES_REFUSED);
+            verdicts.undecided(FindingKind.MQTT_SESSIONS_FULL);
+            verdicts.undecided(FindingKind.MQTT_RETAINED_FULL);
             return;
         }
         JsonNode counts = facts.mqtt().get();
+        limits(counts, verdicts);
         List<Evidence> dropped = new ArrayList<>();
         List<Evidence> refused = new ArrayList<>();
         for (MqttDrops drops : MqttDrops.of(counts)) {
@@ -37,7 +42,8 @@ final class MqttRules {
                     "MQTT subscribers are missing messages",
                     "The broker dropped " + total(dropped) + window,
                     dropped,
-                    "If the queue was full, enlarge it or remove the sessions of absent devices on the MQTT page."
+                    "If the queue was full, remove the sessions of absent devices on the MQTT page,"
+                            + " or enlarge the queue or the account's storage."
                             + " Otherwise check the subscribers' topics and maximum packet size.",
                     List.of(),
                     ""));
@@ -55,6 +61,44 @@ final class MqttRules {
                     List.of(),
                     ""));
         }
+    }
+
+    private static void limits(JsonNode counts, Verdicts verdicts) {
+        nearLimit(
+                        FindingKind.MQTT_SESSIONS_FULL,
+                        "MQTT sessions and shared groups",
+                        counts.path("sessions").asLong()
+                                + counts.path("shared_groups").asLong(),
+                        counts.path("max_sessions").asLong(),
+                        "Remove offline sessions on the MQTT page, and give each device a fixed client id."
+                                + " The limit is twice the account's limit of connections, up to 100,000.")
+                .ifPresent(verdicts::found);
+        nearLimit(
+                        FindingKind.MQTT_RETAINED_FULL,
+                        "Retained MQTT topics",
+                        counts.at("/retained/messages").asLong(),
+                        MqttStreams.MAX_RETAINED_TOPICS,
+                        "Remove retained messages on the MQTT page, or publish them with an expiry.")
+                .ifPresent(verdicts::found);
+    }
+
+    /** @param limit 0 if the broker did not report one */
+    private static Optional<Finding> nearLimit(FindingKind kind, String what, long used, long limit, String advice) {
+        if (limit == 0 || (double) used < IncidentRules.NEARLY_FULL * (double) limit) {
+            return Optional.empty();
+        }
+        boolean full = used >= limit;
+        return Optional.of(new Finding(
+                kind,
+                full ? Severity.CRITICAL : Severity.WARNING,
+                Target.account(),
+                what + (full ? " are at their limit" : " are near their limit"),
+                "The account has " + Figures.count(used) + " of " + Figures.count(limit)
+                        + ". At the limit, new ones are refused.",
+                List.of(Evidence.count(what, used), Evidence.count("Limit", limit)),
+                advice,
+                List.of(),
+                ""));
     }
 
     private static String total(List<Evidence> counts) {

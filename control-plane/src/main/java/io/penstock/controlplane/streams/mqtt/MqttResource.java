@@ -69,12 +69,21 @@ public class MqttResource {
 
             long sessions,
             long connectedSessions,
+            long sharedGroups,
+
+            @Nullable @Doc("The limit of sessions and shared groups together. Null before first use.")
+            Long maxSessions,
+
             long queuedMessages,
             long queuedBytes,
             long retainedMessages,
             long retainedBytes,
             @Doc("The reasons that have occurred.") List<MqttDrops> dropped,
             long queueMaxBytes,
+
+            @Doc("Whether `queue_max_bytes` follows the account's limits.")
+            boolean queueSizeIsDefault,
+
             @Doc(values = {"old", "new"}) String queueDiscard,
             @Doc("Of the settings.") String etag)
             implements Tagged {}
@@ -83,7 +92,7 @@ public class MqttResource {
     public record MqttPatch(
             @Nullable
             @Doc(
-                    "Size of the queue of QoS 1 and 2 messages; 256 MiB by default. Only stored bytes count against the account.")
+                    "Size of the queue of QoS 1 and 2 messages; by default half of the account's storage, up to 256 MiB. Only stored bytes count against the account.")
             @Min(value = MIN_QUEUE_BYTES, message = "at least 1024 bytes")
             Long queueMaxBytes,
 
@@ -94,7 +103,7 @@ public class MqttResource {
             @Pattern(regexp = "old|new", message = "old or new")
             String queueDiscard) {}
 
-    record QueueSettings(long queueMaxBytes, String queueDiscard) {
+    record QueueSettings(long queueMaxBytes, boolean queueSizeIsDefault, String queueDiscard) {
 
         /** The defaults under the account's present limits. A missing queue is assumed to get three replicas. */
         static QueueSettings defaults(JsonNode queue, AccountLimits account) {
@@ -108,7 +117,7 @@ public class MqttResource {
                     ? MqttStreams.DEFAULT_QUEUE_BYTES
                     : MqttStreams.defaultQueueBytes(
                             limits.storageBytes(), limits.storageMaxStreamBytes(), tiered ? 1 : replicas);
-            return new QueueSettings(bytes, "old");
+            return new QueueSettings(bytes, true, "old");
         }
 
         static QueueSettings of(JsonNode queue, AccountLimits account) {
@@ -116,6 +125,11 @@ public class MqttResource {
                     ? defaults(queue, account)
                     : new QueueSettings(
                             queue.at("/config/max_bytes").asLong(),
+                            queue.at("/config/max_bytes")
+                                    .asText()
+                                    .equals(queue.at("/config/metadata")
+                                            .path(MqttStreams.DEFAULT_SIZE_KEY)
+                                            .asText()),
                             queue.at("/config/discard").asText());
         }
 
@@ -124,13 +138,15 @@ public class MqttResource {
                     raw.has("queue_max_bytes")
                             ? Objects.requireNonNullElse(patch.queueMaxBytes(), defaults.queueMaxBytes)
                             : queueMaxBytes,
+                    raw.has("queue_max_bytes") ? patch.queueMaxBytes() == null : queueSizeIsDefault,
                     raw.has("queue_discard")
                             ? Objects.requireNonNullElse(patch.queueDiscard(), defaults.queueDiscard)
                             : queueDiscard);
         }
 
         String etag() {
-            return Etags.ofContent(queueMaxBytes + " " + queueDiscard);
+            return Etags.ofContent(
+                    (queueSizeIsDefault ? "default" : Long.toString(queueMaxBytes)) + " " + queueDiscard);
         }
     }
 
@@ -168,15 +184,14 @@ public class MqttResource {
                                     .warning("The oldest queued messages are dropped.")
                             : outcome));
         }
-        // The default can change until the queue exists, so a given size counts even if it equals the default.
-        if (!after.equals(before) || (queue.isMissingNode() && patch.queueMaxBytes() != null)) {
+        if (!after.equals(before)) {
             Long maxBytes = body.object().has("queue_max_bytes") ? after.queueMaxBytes() : null;
             audit.around(
                     account,
                     "mqtt.updated",
                     path(account),
                     Map.of("patch", body.object()),
-                    () -> storage.configureQueue(maxBytes, after.queueDiscard()));
+                    () -> storage.configureQueue(maxBytes, after.queueSizeIsDefault(), after.queueDiscard()));
         }
         return Etags.ok(status(storage, limits));
     }
@@ -223,19 +238,21 @@ public class MqttResource {
 
     private static MqttStatus status(MqttStorage storage, AccountLimits limits) {
         JsonNode queue = info(storage, MqttStreams.QUEUE);
-        JsonNode retained = info(storage, MqttStreams.RETAINED);
         JsonNode counts = storage.counts();
         QueueSettings settings = QueueSettings.of(queue, limits);
         return new MqttStatus(
                 !queue.isMissingNode(),
                 counts.path("sessions").asLong(),
                 counts.path("connected").asLong(),
+                counts.path("shared_groups").asLong(),
+                counts.has("max_sessions") ? counts.get("max_sessions").asLong() : null,
                 queue.at("/state/messages").asLong(),
                 queue.at("/state/bytes").asLong(),
-                retained.at("/state/messages").asLong(),
-                retained.at("/state/bytes").asLong(),
+                counts.at("/retained/messages").asLong(),
+                counts.at("/retained/bytes").asLong(),
                 MqttDrops.of(counts).stream().filter(drops -> drops.count() > 0).toList(),
                 settings.queueMaxBytes(),
+                settings.queueSizeIsDefault(),
                 settings.queueDiscard(),
                 settings.etag());
     }

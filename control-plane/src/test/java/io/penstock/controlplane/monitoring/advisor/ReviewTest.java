@@ -386,6 +386,20 @@ class ReviewTest {
     }
 
     @Test
+    void mqttLimitsAreFoundFromNineTenths() {
+        mqtt = Optional.of(SampleOf.json("sessions:89,max_sessions:100,retained:{messages:89999}"));
+        assertThat(check(account(0))).isEmpty();
+        mqtt = Optional.of(SampleOf.json("sessions:89,shared_groups:1,max_sessions:100"));
+        assertThat(check(account(60))).containsExactly(FindingKind.MQTT_SESSIONS_FULL);
+        assertThat(finding().severity()).isEqualTo(Finding.Severity.WARNING);
+        mqtt = Optional.empty();
+        assertThat(check(account(120))).containsExactly(FindingKind.MQTT_SESSIONS_FULL);
+        mqtt = Optional.of(SampleOf.json("sessions:89,retained:{messages:100000}"));
+        assertThat(check(account(180))).containsExactly(FindingKind.MQTT_RETAINED_FULL);
+        assertThat(finding().severity()).isEqualTo(Finding.Severity.CRITICAL);
+    }
+
+    @Test
     void aStalledOriginIsFoundUntilItCopiesAgain() {
         assertThat(check(source("stalled", 119))).isEmpty();
         assertThat(isWatched(source("stalled", 119))).isTrue();
