@@ -186,4 +186,37 @@ class MqttLinkTest {
         assertThat(east.session.hasStream("s.a")).isTrue();
         assertThat(east.session.hasStream("t")).isFalse();
     }
+
+    @Test
+    void aThirdRegionFindsBothQueuesOfAPartition() {
+        TestingRegions regions = new TestingRegions("east", "west", "south");
+        regions.cut(regions.get(1));
+        for (int i = 0; i < 2; i++) {
+            new TestingAttachment(regions.get(i).hosts, regions::run, "d").subscribe("t");
+        }
+        regions.heal();
+        TestingRegions.Client south = regions.get(2).a;
+        var answers = south.subscribe(TestingMessage.MANAGEMENT_INBOX);
+
+        for (String request : List.of(
+                "API.STREAM.INFO.",
+                "region-west.API.STREAM.DELETE.",
+                "region-east.API.STREAM.DELETE.",
+                "API.STREAM.INFO.")) {
+            south.client.publish(
+                    "$JS." + request + MqttStreams.QUEUE,
+                    TestingMessage.MANAGEMENT_INBOX,
+                    TestingNode.headers(),
+                    new byte[0]);
+            regions.run(TestingRegions.SECOND);
+        }
+
+        assertThat(answers)
+                .extracting(
+                        answer -> TestingNode.json(answer).at("/error/err_code").asInt())
+                .containsExactly(0, 0, 0, 10059);
+        var info = TestingNode.json(answers.getFirst());
+        assertThat(info.at("/cluster/name").asText()).isEqualTo("east");
+        assertThat(info.at("/conflicts/0/region").asText()).isEqualTo("west");
+    }
 }

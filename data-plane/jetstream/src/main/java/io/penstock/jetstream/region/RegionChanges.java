@@ -62,7 +62,8 @@ final class RegionChanges {
     /** Ends the request if another region has a stream of this name. */
     boolean forwardToHolder(PendingCall pending, String name) {
         List<RemoteStream> named = pending.account().context().remote().named(name);
-        if (named.size() > 1) {
+        // Lists leave the MQTT streams out, so the control plane finds all copies through the info of the first.
+        if (named.size() > 1 && !MqttStreams.isMqtt(name)) {
             String regions = named.stream().map(RemoteStream::region).collect(Collectors.joining(" and "));
             throw JsError.STREAM_GENERAL_ERROR.raise("the regions " + regions + " each have a stream of this name:"
                     + " ask one of them with the API prefix $JS.region-<name>.API");

@@ -15,6 +15,16 @@ final class RestoreChoices {
     @Option(names = "--keep-streams", description = "Leaves the streams that the nodes have, and restores the others.")
     boolean keepStreams;
 
+    @Option(
+            names = "--replace-mqtt",
+            description = "Deletes the MQTT streams that devices created after the backup's were lost.")
+    boolean replaceMqtt;
+
+    @Option(
+            names = "--keep-mqtt",
+            description = "Keeps the MQTT streams that devices created after the backup's were lost.")
+    boolean keepMqtt;
+
     @Option(names = "--keep-keys", description = "Uses the key folder as it is, with its newer revocations.")
     boolean keepKeys;
 

@@ -8,6 +8,7 @@ import io.penstock.admin.backup.database.DatabaseRestore;
 import io.penstock.admin.backup.database.DatabaseRestore.Stage;
 import io.penstock.admin.backup.database.PostgresTools;
 import io.penstock.admin.backup.service.Installation;
+import io.penstock.admin.backup.streams.NewerMqttStreams;
 import io.penstock.admin.backup.streams.Nodes;
 import io.penstock.admin.backup.streams.StreamRestore;
 import io.penstock.admin.backup.streams.UsageReports;
@@ -79,6 +80,9 @@ final class RestoreRun {
     }
 
     private void checkBackup() throws IOException {
+        if (choices.keepMqtt && choices.replaceMqtt) {
+            throw new AdminException("give either --keep-mqtt or --replace-mqtt");
+        }
         progress.say("Backup " + source.backup().id() + ": " + Context.summary(manifest));
         manifest.missing().forEach(what -> progress.warn("not in the backup: " + what));
         if (!manifest.missing().isEmpty() && !choices.allowMissing) {
@@ -190,11 +194,17 @@ final class RestoreRun {
                 installation, overview.regions(), "restore " + source.backup().id());
         StreamRestore streams = new StreamRestore(nodes, source.backup(), manifest.streams(), context.workers());
         if (stage != Stage.STREAMS_STARTED) {
-            List<String> existing = choices.keepStreams ? List.of() : streams.existing();
+            NewerMqttStreams newer = NewerMqttStreams.find(nodes, manifest.streams(), context.workers());
+            List<String> existing = choices.keepStreams ? List.of() : streams.existing(newer);
             if (!existing.isEmpty()) {
                 throw new AdminException(("the nodes have %d of the backup's streams already, such as %s."
                                 + " Empty their stores, or keep these streams with --keep-streams, and run this restore again.")
                         .formatted(existing.size(), existing.getFirst()));
+            }
+            if (choices.replaceMqtt) {
+                newer.delete();
+            } else if (!choices.keepMqtt) {
+                newer.requireNone();
             }
             databases.markStreamsStarted();
         }

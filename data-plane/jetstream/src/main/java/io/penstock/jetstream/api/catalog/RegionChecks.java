@@ -5,6 +5,7 @@ import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -27,7 +28,8 @@ public final class RegionChecks {
             if (elsewhere) {
                 throw noPeers("");
             }
-            if (remote.config(config.name()) != null) {
+            // MQTT streams cannot be renamed, so a restore brings back those of each region.
+            if (!MqttStreams.isMqtt(config.name()) && remote.config(config.name()) != null) {
                 throw JsError.STREAM_NAME_EXIST.raise();
             }
         } else if (elsewhere && !placed.equals(placedIn(before))) {

@@ -57,6 +57,9 @@ public final class StreamAdmission {
             if (existing != null) {
                 return existing;
             }
+            if (account.context().remote().config(asked.name()) != null) {
+                throw JsError.STREAM_NAME_EXIST.raise();
+            }
             Assignments assignments = account.host().assignments();
             asked = MqttStreamConfigs.create(
                     asked,

@@ -8,6 +8,7 @@ import io.penstock.admin.backup.service.AccountGoneException;
 import io.penstock.admin.backup.service.Installation.Region;
 import io.penstock.admin.backup.work.Workers;
 import io.penstock.admin.support.Json;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -57,12 +58,13 @@ public final class StreamRestore {
                         .add(stream));
     }
 
-    /** The backup's streams that the nodes have already. */
-    public List<String> existing() throws IOException {
+    /** The backup's streams that the nodes have already, apart from newer MQTT streams. */
+    public List<String> existing(NewerMqttStreams newer) throws IOException {
         Queue<String> found = new ConcurrentLinkedQueue<>();
         each("Checking that the nodes are empty", (link, stream, name) -> {
             try {
-                if (link.retrying(() -> link.info(name)).isPresent()) {
+                if (!newer.displace(stream)
+                        && link.retrying(() -> link.info(name)).isPresent()) {
                     found.add(describe(stream));
                 }
             } catch (BrokerException e) {
@@ -107,7 +109,8 @@ public final class StreamRestore {
                 Set<String> names = new HashSet<>();
                 for (StreamCopy stream : byAccount.get(account)) {
                     // Regions that were cut off from each other may each have made a stream of one name.
-                    String name = names.add(stream.name()) ? stream.name() : stream.name() + "_" + stream.region();
+                    boolean keepsName = names.add(stream.name()) || MqttStreams.isMqtt(stream.name());
+                    String name = keepsName ? stream.name() : stream.name() + "_" + stream.region();
                     step.run(links.get(stream.region()), stream, name);
                 }
             } catch (AccountGoneException _) {
@@ -144,7 +147,8 @@ public final class StreamRestore {
             for (byte[] chunk = in.readNBytes(chunkBytes); chunk.length > 0; chunk = in.readNBytes(chunkBytes)) {
                 link.ask(subject, chunk, Link.ANSWER);
             }
-            long bytes = start.state().path("bytes").asLong();
+            long bytes =
+                    Math.max(start.state().path("bytes").asLong(), stream.part().bytes());
             link.ask(subject, new byte[0], Duration.ofSeconds(60 + bytes / LOADED_BYTES_PER_SECOND));
         }
         return link.info(name).orElseThrow(() -> new BrokerException("the stream is gone after its restore"));

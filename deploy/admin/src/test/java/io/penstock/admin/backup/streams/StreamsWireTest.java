@@ -1,6 +1,7 @@
 package io.penstock.admin.backup.streams;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -32,6 +33,7 @@ import io.penstock.testkit.Programs;
 import io.penstock.testkit.ServerProcess;
 import io.penstock.testkit.mqtt.Connect;
 import io.penstock.testkit.mqtt.MqttWireClient;
+import io.penstock.testkit.mqtt.Property;
 import io.penstock.testkit.mqtt.Publish;
 import java.io.IOException;
 import java.io.InputStream;
@@ -44,6 +46,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -66,7 +69,10 @@ class StreamsWireTest {
     private Backup backup;
     private int refusals;
     private final int mqttPort = ServerProcess.freePort();
+    private final int gatewayPort = ServerProcess.freePort();
     private String devicePassword;
+    private String trust;
+    private Nodes.Logins logins;
 
     /** A folder that takes no stream with more than 1,000 bytes. */
     private final class TestingSmallStore implements Store {
@@ -111,7 +117,7 @@ class StreamsWireTest {
     void start() throws IOException {
         Installation.Credential manager = startServer();
         Installation.Region region = new Installation.Region("local", List.of(server.url()), true);
-        Nodes.Logins logins = new Nodes.Logins() {
+        logins = new Nodes.Logins() {
             @Override
             public Installation.Credential account(String id) {
                 return manager;
@@ -150,25 +156,43 @@ class StreamsWireTest {
                                 management.publicKey(),
                                 new SigningKey.Scope("penstock-management", UserLimits.UNLIMITED, ""))))
                 .build();
-        server = ServerProcess.start(Programs.broker(), folder, """
-                jetstream { store_dir: "@STORE@" }
-                mqtt { listen: "127.0.0.1:%d", js_api_timeout: "30s" }
+        trust = """
                 operator: "%s"
                 authorization { timeout: 30 }
                 resolver: MEMORY
                 resolver_preload { %s: "%s", %s: "%s" }
                 """.formatted(
-                mqttPort,
                 JwtEncoder.encode(
                         OperatorClaims.of(operator.publicKey(), "o", List.of(signer.publicKey()), system), operator, 1),
                 system,
                 JwtEncoder.encode(AccountClaims.builder(system, "SYS").build(), signer, 1),
                 account,
-                JwtEncoder.encode(claims, signer, 1)));
+                JwtEncoder.encode(claims, signer, 1));
+        server = startNode(
+                "local",
+                mqttPort,
+                "gateway { name: local, listen: \"127.0.0.1:%d\", authorization { timeout: 30 } }"
+                        .formatted(gatewayPort));
         return new Installation.Credential(
                 JwtEncoder.encode(
                         UserClaims.of(user.publicKey(), "u", account, UserLimits.SCOPED, List.of()), management, 1),
                 new String(user.seed(), StandardCharsets.US_ASCII));
+    }
+
+    private ServerProcess startNode(String name, int mqtt, String gateway) {
+        ServerProcess node =
+                ServerProcess.start(Programs.broker(), folder.resolve(name), """
+                server_name: %s
+                jetstream { store_dir: "@STORE@" }
+                mqtt { listen: "127.0.0.1:%d", js_api_timeout: "30s" }
+                %s
+                %s
+                """.formatted(name, mqtt, trust, gateway));
+        // The MQTT port opens after the client port.
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .until(() -> node.logText().contains("Server is ready"));
+        return node;
     }
 
     @AfterEach
@@ -197,34 +221,111 @@ class StreamsWireTest {
     }
 
     @Test
-    void restoresMqttSessionsWithTheirQueuedAndRetainedMessages() throws IOException {
-        try (MqttWireClient absent = device("absent")) {
-            absent.subscribe("a", 1);
-            absent.disconnect();
+    void replacesTheMqttStreamsOfReconnectedDevicesOnlyOnRequest() throws IOException {
+        fillMqtt(mqttPort);
+        // The wills make the sessions larger than one log record.
+        for (int i = 0; i < 40; i++) {
+            Publish will = Publish.of("gone", "x".repeat(60_000), 1).with(Property.WILL_DELAY, 3_600);
+            MqttWireClient.connect(
+                            mqttPort,
+                            Connect.of(MqttWireClient.V5, "d" + i)
+                                    .persistent(3_600)
+                                    .will(will)
+                                    .login("d", devicePassword))
+                    .close();
         }
-        try (MqttWireClient sender = device("sender")) {
-            sender.publish("a", "queued", 1);
-            sender.publish(Publish.of("b", "kept", 1).retained());
+        List<Manifest.StreamCopy> copies = copy().copies();
+        NewerMqttStreams.find(nodes, copies, workers).requireNone();
+        deleteMqtt();
+        try (MqttWireClient early = device(mqttPort, "early")) {
+            early.publish(Publish.of("b", "newer", 1).retained());
         }
-        StreamBackup streams = copy();
-        streams.catchUp();
-        assertThat(streams.missing()).isEmpty();
-        for (String name : MqttStreams.NAMES) {
-            link.api("STREAM.DELETE." + name, Json.object());
-        }
-        StreamRestore restore = new StreamRestore(nodes, backup, streams.copies(), workers);
-        restore.restore(/* survivors= */ false);
+
+        StreamRestore restore = new StreamRestore(nodes, backup, copies, workers);
+        NewerMqttStreams newer = NewerMqttStreams.find(nodes, copies, workers);
+        assertThat(restore.existing(newer)).isEmpty();
+        assertThatThrownBy(newer::requireNone).hasMessageContainingAll("reconnected", "--replace-mqtt");
+        newer.delete();
+        restore.restore(/* survivors= */ true);
+
         assertThat(restore.failed()).isEmpty();
-        try (MqttWireClient back = device("absent")) {
-            assertThat(back.receive().toString()).startsWith("a=queued q1");
-            back.subscribe("b", 1);
-            assertThat(back.receive()).hasToString("b=kept q1 retained");
+        assertThat(link.api("STREAM.MQTT_STATUS." + MqttStreams.QUEUE, Json.object())
+                        .path("sessions")
+                        .asInt())
+                .isEqualTo(42);
+        assertMqttIsBack(mqttPort);
+    }
+
+    @Test
+    void restoresTheMqttStreamsOfEachRegion() throws IOException {
+        int westPort = ServerProcess.freePort();
+        fillMqtt(mqttPort);
+        try (ServerProcess _ = startNode("west", westPort, "")) {
+            fillMqtt(westPort);
+        }
+        String gateway = """
+                gateway { name: west, listen: "127.0.0.1:%d", authorization { timeout: 30 }
+                          gateways: [{ name: local, url: "nats://127.0.0.1:%d" }] }
+                """.formatted(ServerProcess.freePort(), gatewayPort);
+        try (ServerProcess west = startNode("west", westPort, gateway)) {
+            List<Installation.Region> regions =
+                    List.of(nodes.regions().getFirst(), new Installation.Region("west", List.of(west.url()), true));
+            nodes = new Nodes(regions, logins, OutgoingTls.of(Optional.empty()), Duration.ofMillis(1));
+            for (Installation.Region region : regions) {
+                try (Link there = nodes.link("a", region)) {
+                    Awaitility.await()
+                            .atMost(Duration.ofMinutes(2))
+                            .ignoreException(BrokerException.class)
+                            .until(() ->
+                                    there.info(MqttStreams.QUEUE).orElseThrow().has("conflicts"));
+                }
+            }
+            StreamBackup streams = copy();
+            streams.catchUp();
+            assertThat(streams.missing()).isEmpty();
+            deleteMqtt();
+
+            StreamRestore restore = new StreamRestore(nodes, backup, streams.copies(), workers);
+            restore.restore(/* survivors= */ false);
+
+            assertThat(restore.failed()).isEmpty();
+            assertMqttIsBack(mqttPort);
+            assertMqttIsBack(westPort);
         }
     }
 
-    private MqttWireClient device(String clientId) {
+    private void fillMqtt(int port) {
+        try (MqttWireClient absent = device(port, "absent")) {
+            absent.subscribe("a", 1);
+            absent.disconnect();
+        }
+        try (MqttWireClient sender = device(port, "sender")) {
+            sender.publish("a", "queued" + port, 1);
+            sender.publish(Publish.of("b", "kept" + port, 1).retained());
+        }
+    }
+
+    private void deleteMqtt() throws IOException {
+        for (Installation.Region region : nodes.regions()) {
+            try (Link there = nodes.link("a", region)) {
+                for (String name : MqttStreams.NAMES) {
+                    there.api("STREAM.DELETE." + name, Json.object());
+                }
+            }
+        }
+    }
+
+    private void assertMqttIsBack(int port) {
+        try (MqttWireClient back = device(port, "absent")) {
+            assertThat(back.receive().toString()).startsWith("a=queued" + port + " q1");
+            back.subscribe("b", 1);
+            assertThat(back.receive()).hasToString("b=kept" + port + " q1 retained");
+        }
+    }
+
+    private MqttWireClient device(int port, String clientId) {
         return MqttWireClient.connect(
-                mqttPort, Connect.of(MqttWireClient.V3, clientId).persistent().login("d", devicePassword));
+                port, Connect.of(MqttWireClient.V3, clientId).persistent().login("d", devicePassword));
     }
 
     @Test
