@@ -172,7 +172,7 @@ class ArchiverClusterTest {
 
         List<String> before = objectNames(copy);
         nodes.api("STREAM.MSG.DELETE.S", "{\"seq\":" + erased + "}");
-        target.propose(RecordType.IMPORT_END, copy.id(), StreamCopy.rest(source), Waiter.NOBODY);
+        target.propose(RecordType.IMPORT_END, copy.id(), StreamCopy.rest(source).get(), Waiter.NOBODY);
         nodes.cluster.run(5 * SECOND);
         assertThat(ArchiveContents.inObjects(copy, nodes.objects)).hasSize(24).doesNotContain(erased);
         sweep();

@@ -122,6 +122,12 @@ class ChangeOnTheWayTest {
 
     @Test
     void aStreamWithTooManyIdsTakesWritesWhileItsMoveWaits() {
+        for (String node : List.copyOf(cluster.members.keySet())) {
+            cluster.crash(node, false);
+            cluster.memoryBudgets.put(node, 256L << 20);
+            cluster.restart(node);
+        }
+        cluster.nodes.run(20 * SECOND);
         String window = "\"duplicate_window\":3600000000000";
         cluster.update("S", 1, "S.>", window + ",\"max_msgs\":1");
         arrived();

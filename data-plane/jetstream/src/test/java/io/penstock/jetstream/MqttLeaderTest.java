@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Delivery, wills and expiries at the session port, on one node in virtual time. */
 class MqttLeaderTest {
-    private final TestingNode node = new TestingNode().start();
+    private final TestingNode node = start();
     private long maxConnections = -1;
     private final NodeSessions port = new NodeSessions(node.hosts, () -> MqttOptions.plain("", 0), _ -> maxConnections);
     private final Client sender = connect("sender", 1);
@@ -99,6 +99,13 @@ class MqttLeaderTest {
         public void ended(Failure failure, String reason) {
             ended = failure;
         }
+    }
+
+    /** With this budget, sessions may take 48 MiB and the whole state of the queue 56 MiB. */
+    private static TestingNode start() {
+        TestingNode node = new TestingNode();
+        node.options = node.options.toBuilder().memoryBudget(256 << 20).build();
+        return node.start();
     }
 
     private Client connect(String id, int window) {
@@ -346,5 +353,23 @@ class MqttLeaderTest {
 
         assertThat(client.packets).isEmpty();
         assertThat(queue().machine().mqtt().dropped(MqttDrop.PUBLISH_REJECTED)).isEqualTo(1);
+    }
+
+    @Test
+    void atTheirTotalSizeNewSessionsAreRefusedAndExistingOnesWorkOn() {
+        connect("known", 8).subscribe("t", 1).drop(3_600);
+        Will will = new Will(message("status", "x".repeat(1 << 20), 1), 1, false, 3_600, -1);
+        for (int i = 0; i < 47; i++) {
+            assertThat(connect(new Attach("d" + i, false, 3_600, 8, will)).ended)
+                    .isNull();
+        }
+
+        assertThat(connect(new Attach("over", false, 3_600, 8, will)).ended).isNotNull();
+        publish("t", 1, "a");
+        assertThat(connect(withWill("known", 0)).payloads()).containsExactly("a");
+        assertThat(queue().group().tooLargeToMove(queue().machine())).isFalse();
+        assertThat(queue().account().stateRefusal(queue().machine(), 8 << 20)).isNull();
+        assertThat(queue().account().stateRefusal(queue().machine(), 9 << 20).description())
+                .contains("56 MiB");
     }
 }

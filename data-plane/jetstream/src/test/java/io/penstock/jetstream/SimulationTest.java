@@ -426,10 +426,16 @@ class SimulationTest {
                     create.varint(0).varint(0).varint(0).bool(true).toBytes());
             StreamMachine copy = other.engine.streams().all().iterator().next();
             apply(other, RecordType.IMPORT, copy.id(), importBody(source));
-            apply(other, RecordType.IMPORT_END, copy.id(), StreamCopy.rest(source));
+            apply(
+                    other,
+                    RecordType.IMPORT_END,
+                    copy.id(),
+                    StreamCopy.rest(source).get());
             checkLost(model, copy);
             assertThat(importBody(copy)).as("messages of the copy").isEqualTo(importBody(source));
-            assertThat(StreamCopy.rest(copy)).as("state of the copy").isEqualTo(StreamCopy.rest(source));
+            assertThat(StreamCopy.rest(copy).get())
+                    .as("state of the copy")
+                    .isEqualTo(StreamCopy.rest(source).get());
         }
 
         private static void apply(TestingNode target, RecordType type, long stream, byte[] body) {

@@ -88,7 +88,7 @@ class SourcingTest {
         assertThat(Stored.messages(node.stream("M")))
                 .extracting(StoredMessage::sequence)
                 .containsExactly(5000000000001L, 9000000000001L);
-        assertThat(StreamCopy.rest(node.stream("M").machine())).hasSizeLessThan(1000);
+        assertThat(StreamCopy.rest(node.stream("M").machine()).get()).hasSizeLessThan(1000);
     }
 
     @Test

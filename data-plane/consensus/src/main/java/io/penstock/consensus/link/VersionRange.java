@@ -25,8 +25,11 @@ public record VersionRange(int lowest, int highest) {
     /** From this version on, nodes know MQTT sessions. */
     public static final int MQTT = 7;
 
+    /** From this version on, nodes move, restore and repair a stream's state in parts. */
+    public static final int STATE_PARTS = 8;
+
     /** What this release supports. */
-    public static final VersionRange SUPPORTED = new VersionRange(FIRST, MQTT);
+    public static final VersionRange SUPPORTED = new VersionRange(FIRST, STATE_PARTS);
 
     public VersionRange {
         if (lowest < FIRST || highest < lowest || highest > 255) {

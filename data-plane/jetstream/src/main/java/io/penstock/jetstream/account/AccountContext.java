@@ -4,9 +4,12 @@ import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.Outcome;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
+import io.penstock.jetstream.config.StateLimits;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.loop.SchemaThreads;
+import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.function.BooleanSupplier;
 
 /** An account on one loop: its limits as that loop knows them, its way to clients, and its quotas. Owned by the loop. */
@@ -78,6 +81,23 @@ public final class AccountContext {
     /** Why the account may not take so much more of the node's memory; null when it may. */
     public ApiError memoryRefusal(long bytes) {
         return isMetering() ? null : shared.memory().refusal(bytes);
+    }
+
+    /** As {@link #memoryRefusal}, for memory that adds to a stream's state. */
+    public ApiError stateRefusal(StreamMachine stream, long bytes) {
+        ApiError refusal = memoryRefusal(bytes);
+        if (refusal != null) {
+            return refusal;
+        }
+        if (MqttStreams.QUEUE.equals(stream.config().name())) {
+            return LimitErrors.sessionState(
+                    stream.encodedBytes() + bytes,
+                    loopContext().options().stateLimits().maxQueueBytes());
+        }
+        // Every publish comes here, and the account's total is the cheaper figure.
+        return shared.memory().bytes() + bytes > StateLimits.MAX_STATE_BYTES
+                ? LimitErrors.streamState(stream.encodedBytes() + bytes)
+                : null;
     }
 
     /** Whether it holds the usage stream, which is stored and reserved even beyond the server's limit. */

@@ -2,6 +2,7 @@ package io.penstock.jetstream.account;
 
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.config.MetadataFlag;
+import io.penstock.jetstream.config.StateLimits;
 import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ArchivePolicy;
@@ -87,6 +88,27 @@ public final class LimitErrors {
     /** The error with a cause after its usual text. */
     static ApiError explain(JsError error, String cause) {
         return new ApiError(error.httpCode(), error.code(), error.template() + ": " + cause);
+    }
+
+    /** Null while the encoded state of an MQTT queue is within a bound. */
+    public static ApiError sessionState(long bytes, long maxBytes) {
+        return bytes <= maxBytes
+                ? null
+                : explain(
+                        JsError.INSUFFICIENT_RESOURCES,
+                        "the MQTT sessions have reached their total size of " + (maxBytes >> 20)
+                                + " MiB; remove sessions, or use smaller wills and fewer filters");
+    }
+
+    /** Null while the encoded state of a stream is within its bound. */
+    static ApiError streamState(long bytes) {
+        return bytes <= StateLimits.MAX_STATE_BYTES
+                ? null
+                : explain(
+                        JsError.INSUFFICIENT_RESOURCES,
+                        "the stream's consumers, message ids and TTLs have reached "
+                                + (StateLimits.MAX_STATE_BYTES >> 20)
+                                + " MiB; shorten duplicate_window or delete consumers");
     }
 
     private static boolean isPooled(JetStreamLimits limits) {

@@ -53,6 +53,11 @@ public interface Assignments {
         return false;
     }
 
+    /** Whether the cluster version is 8 or later, so that a stream's state can be copied in parts. */
+    default boolean clusterKnowsParts() {
+        return false;
+    }
+
     /** Whether the cluster version is 7 or later, so that every node knows MQTT sessions. */
     default boolean clusterKnowsMqtt() {
         return false;
@@ -84,7 +89,7 @@ public interface Assignments {
     record Desired(StreamConfig config, DesiredCluster cluster) {}
 
     /** Null when the stream is as the metadata wants it. */
-    default Desired desired(StreamMachine stream) {
+    default Desired desired(StreamMachine stream, boolean tooLargeToMove) {
         return null;
     }
 

@@ -1,12 +1,14 @@
 package io.penstock.jetstream.backup;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.jetstream.config.StateLimits;
 import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.GoTime;
-import io.penstock.protocol.jetstream.InvalidJsonException;
-import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.mqtt.MqttStreams;
@@ -20,7 +22,13 @@ import java.util.function.UnaryOperator;
 
 /** An archive that lies somewhere: verified as a whole before anything of it is used. */
 final class Archive {
-    static final int MOST_CONSUMERS = 100_000;
+    /** The schedules in the state are one string, which may be longer than Jackson allows by default. */
+    private static final ObjectMapper STATE_JSON = new ObjectMapper(JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .build())
+            .build());
+
     private static final int MOST_HEADERS = 0xffff;
     private static final int MOST_SUBJECT = 0xffff;
     private static final String FIRST_LINE = "NATS/1.0";
@@ -42,6 +50,7 @@ final class Archive {
 
     private final Source source;
     private final TarSnapshot.Terms tarTerms;
+    private final StateLimits limits;
 
     /** What a first reading of a tar archive found; null for format 2. */
     private TarSnapshot tar;
@@ -56,9 +65,10 @@ final class Archive {
     private long messages;
     private long bytes;
 
-    Archive(Source source, TarSnapshot.Terms tarTerms) {
+    Archive(Source source, TarSnapshot.Terms tarTerms, StateLimits limits) {
         this.source = source;
         this.tarTerms = tarTerms;
+        this.limits = limits;
     }
 
     long bytes() {
@@ -79,13 +89,14 @@ final class Archive {
             throws IOException, InterruptedException {
         try (InputStream in = open()) {
             ArchiveEntries reader = entries(in);
-            int consumers = state(reader.next());
+            int consumers = state(reader.next(limits.maxRestoredJsonBytes()));
             mqtt = config.name().equals(MqttStreams.QUEUE);
             if (mqtt) {
-                mqttSessions(reader.next(), into);
+                mqttSessions(reader.next(limits.maxRestoredSessionBytes()), into);
             }
             for (int i = 0; i < consumers; i++) {
                 consumer(reader.nextConsumer(), into, rules, limit);
+                checkSize(into);
             }
             long stated = lastSequence;
             long[] before = {firstSequence - 1};
@@ -100,9 +111,17 @@ final class Archive {
                 into.message(m.sequence(), m.timestampNanos(), m.name(), Arrays.copyOf(m.body(), m.headersLength()));
                 bytes += size.of(m.name().length(), m.headersLength(), m.body().length - m.headersLength());
                 messages++;
+                checkSize(into);
                 lastTimestamp = Math.max(lastTimestamp, m.timestampNanos());
             });
             FeatureEntry.restore(state, into);
+        }
+    }
+
+    private void checkSize(RestoredStream state) throws ArchiveException {
+        if (state.memoryBytes() > limits.memoryBudget()) {
+            throw new ArchiveException(
+                    "the stream's consumers, message ids and sessions need a server with more memory");
         }
     }
 
@@ -110,9 +129,9 @@ final class Archive {
     void messages(Messages into) throws IOException, InterruptedException {
         try (InputStream in = open()) {
             ArchiveEntries reader = entries(in);
-            int consumers = state(reader.next());
+            int consumers = state(reader.next(limits.maxRestoredJsonBytes()));
             if (mqtt) {
-                reader.next();
+                reader.next(limits.maxRestoredSessionBytes());
             }
             for (int i = 0; i < consumers; i++) {
                 reader.nextConsumer();
@@ -131,7 +150,7 @@ final class Archive {
 
     private ArchiveEntries entries(InputStream in) throws IOException {
         if (!TarFiles.isTar(in)) {
-            return new ArchiveReader(in);
+            return new ArchiveReader(in, limits.maxRestoredJsonBytes());
         }
         if (tar == null) {
             try (InputStream first = open()) {
@@ -157,8 +176,8 @@ final class Archive {
                     "the archive begins with \"" + Subjects.toUtf8(entry.name()) + "\", not " + ArchiveEntry.STATE);
         }
         try {
-            state = JetStreamJson.read(entry.body(), JsonNode.class, false);
-        } catch (InvalidJsonException e) {
+            state = STATE_JSON.readValue(entry.body(), JsonNode.class);
+        } catch (IOException e) {
             throw new ArchiveException(ArchiveEntry.STATE + ": " + e.getMessage());
         }
         long count = number(state, "messages");
@@ -169,7 +188,7 @@ final class Archive {
         boolean empty = firstSequence > 0 && firstSequence - 1 == lastSequence;
         boolean holds = firstSequence > 0 && firstSequence <= lastSequence;
         long room = holds ? lastSequence - firstSequence + 1 : 0;
-        if (!(untouched || empty || holds) || count > room || consumers > MOST_CONSUMERS) {
+        if (!(untouched || empty || holds) || count > room || consumers > Integer.MAX_VALUE) {
             throw new ArchiveException(ArchiveEntry.STATE + " contradicts itself: " + count + " messages from "
                     + firstSequence + " to " + lastSequence + ", " + consumers + " consumers");
         }

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
  *   length of name | time | sequence | length of headers | length of payload | name | headers | payload
  * </pre>
  *
- * Numbers are varints. A name is never taken for the name of a file. No length is believed beyond what a message may have.
+ * Numbers are varints. A name is never taken for the name of a file. Every length is checked against a bound.
  */
 final class ArchiveReader implements ArchiveEntries {
     static final String MAGIC = "NATSARC1";
@@ -22,15 +22,22 @@ final class ArchiveReader implements ArchiveEntries {
     static final int MOST_BODY = 65 << 20;
 
     private final InputStream in;
+    private final int maxConsumerBytes;
     private boolean started;
 
-    ArchiveReader(InputStream in) {
+    ArchiveReader(InputStream in, int maxConsumerBytes) {
+        this.maxConsumerBytes = maxConsumerBytes;
         this.in = new BufferedInputStream(in, 1 << 16);
     }
 
     /** The next entry; the end is an entry too, so that a cut archive is told from a whole one. */
     @Override
     public ArchiveEntry next() throws IOException {
+        return next(MOST_BODY);
+    }
+
+    @Override
+    public ArchiveEntry next(int maxBytes) throws IOException {
         if (!started) {
             started = true;
             byte[] magic = in.readNBytes(MAGIC.length());
@@ -44,7 +51,7 @@ final class ArchiveReader implements ArchiveEntries {
         time = time >>> 1 ^ -(time & 1);
         long sequence = number();
         int headers = length("headers", MOST_BODY);
-        int payload = length("payload", MOST_BODY - headers);
+        int payload = length("payload", Math.max(MOST_BODY, maxBytes) - headers);
         if (sequence < 0) {
             throw new ArchiveException("an entry has sequence " + Long.toUnsignedString(sequence));
         }
@@ -54,7 +61,7 @@ final class ArchiveReader implements ArchiveEntries {
 
     @Override
     public ConsumerEntry nextConsumer() throws IOException {
-        return ConsumerEntry.read(next());
+        return ConsumerEntry.read(next(maxConsumerBytes));
     }
 
     @Override
@@ -66,7 +73,7 @@ final class ArchiveReader implements ArchiveEntries {
         long length = number();
         if (length < 0 || length > most) {
             throw new ArchiveException("an entry says its " + of + " has " + Long.toUnsignedString(length)
-                    + " bytes; the most is " + most);
+                    + " bytes; the most is " + most + " on this server");
         }
         return (int) length;
     }

@@ -4,7 +4,6 @@ import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.state.ApplyResult;
-import io.penstock.jetstream.state.RecordType;
 import io.penstock.protocol.jetstream.JsException;
 
 /**
@@ -40,7 +39,7 @@ public record RestoreEnd(RestoreTarget target, RestoreTarget.Outcome outcome, Ru
         GroupContext group = restored.group();
         group.loop()
                 .execute(() ->
-                        group.propose(RecordType.IMPORT_END, restored.stream().id(), restored.end(), waiter));
+                        group.propose(restored.endType(), restored.stream().id(), restored.end(), waiter));
     }
 
     private void ended(ApplyResult result) {

@@ -12,8 +12,10 @@ import io.penstock.jetstream.move.UploadPace;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.RestoredStream;
+import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.StreamSet;
+import io.penstock.jetstream.state.part.StatePart;
 import io.penstock.jetstream.stream.schema.SchemaChange;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
@@ -23,6 +25,7 @@ import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.io.IOException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -43,9 +46,6 @@ final class RestoreRun {
     private static final long PAUSE_NANOS = 20_000_000L;
 
     private static final long MAX_UPLOAD_WAIT_NANOS = 120_000_000_000L;
-
-    /** The last record holds consumers and message ids. */
-    private static final int MOST_END = 64 << 20;
 
     /** What the thread gives the loop in the end. */
     interface Ending {
@@ -183,7 +183,28 @@ final class RestoreRun {
     private ObjectNode restore() throws IOException, InterruptedException {
         life.transitionTo(State.VERIFYING);
         StreamConfig config = target.localConfig();
-        Archive archive = new Archive(file::read, tarTerms);
+        Archive archive = new Archive(file::read, tarTerms, control.options().stateLimits());
+        byte[] end = load(archive, config);
+        life.transitionTo(State.COMPLETING);
+        return complete(end);
+    }
+
+    /** Puts all but the last record into the log, and returns that record's body. */
+    private byte[] load(Archive archive, StreamConfig config) throws IOException, InterruptedException {
+        byte[] state = verify(archive, config);
+        life.transitionTo(State.IMPORTING);
+        create(archive, config);
+        if (!terms.parts()) {
+            send(archive, List.of());
+            return state;
+        }
+        List<StatePart> parts = StatePart.split(state);
+        send(archive, parts.subList(0, parts.size() - 1));
+        return parts.getLast().encode();
+    }
+
+    /** Verifies the archive, reserves room for the stream, and returns its encoded state. */
+    private byte[] verify(Archive archive, StreamConfig config) throws IOException, InterruptedException {
         RestoredStream rest =
                 new RestoredStream(account.name(), config, control.loop().now());
         archive.verify(config, rest, terms.rules(), terms.consumers(), RestoreRun::size);
@@ -194,18 +215,17 @@ final class RestoreRun {
             throw new ArchiveException("MQTT sessions need all servers of the cluster to be upgraded");
         }
         byte[] end = archive.end(rest, config);
-        if (end.length > MOST_END) {
-            throw new ArchiveException(
-                    "consumers and message ids come to " + end.length + " bytes; the most is " + MOST_END);
+        if (end.length > StreamCopy.MAX_REST_BYTES) {
+            if (!terms.parts()) {
+                throw new ArchiveException("consumers, message ids and sessions of " + end.length
+                        + " bytes need all servers of the cluster to be upgraded");
+            }
+            requireMemory(rest.memoryBytes());
         }
         boolean inMemory = config.storage() == StorageType.MEMORY;
         requireMemory(end.length + (inMemory ? archive.bytes() : 0));
         takeRoom(archive.bytes(), rest.consumers());
-        life.transitionTo(State.IMPORTING);
-        create(archive, config);
-        messages(archive);
-        life.transitionTo(State.COMPLETING);
-        return complete(end);
+        return end;
     }
 
     private void requireMemory(long bytes) throws RefusedException {
@@ -310,19 +330,22 @@ final class RestoreRun {
                 : new IOException("the log took it for nothing: " + result);
     }
 
-    private void messages(Archive archive) throws IOException, InterruptedException {
+    private void send(Archive archive, List<StatePart> parts) throws IOException, InterruptedException {
         Semaphore free = new Semaphore(IN_FLIGHT);
         CompletableFuture<Void> broken = new CompletableFuture<>();
         ByteWriter piece = new ByteWriter(PIECE + (PIECE >>> 2));
         archive.messages(m -> {
             RestoredStream.addMessage(piece, m.sequence(), m.timestampNanos(), m.name(), m.body(), m.headersLength());
             if (piece.length() >= PIECE) {
-                bring(piece.toBytes(), free, broken);
+                bring(RecordType.IMPORT, piece.toBytes(), free, broken);
                 piece.clear();
             }
         });
         if (piece.length() > 0) {
-            bring(piece.toBytes(), free, broken);
+            bring(RecordType.IMPORT, piece.toBytes(), free, broken);
+        }
+        for (StatePart part : parts) {
+            bring(RecordType.IMPORT_PART, part.encode(), free, broken);
         }
         free.acquire(IN_FLIGHT);
         if (broken.isDone()) {
@@ -330,7 +353,7 @@ final class RestoreRun {
         }
     }
 
-    private void bring(byte[] body, Semaphore free, CompletableFuture<Void> broken)
+    private void bring(RecordType type, byte[] body, Semaphore free, CompletableFuture<Void> broken)
             throws IOException, InterruptedException {
         free.acquire();
         if (broken.isDone()) {
@@ -363,7 +386,7 @@ final class RestoreRun {
                 }
             };
             try {
-                writable().propose(RecordType.IMPORT, hidden.id(), body, waiter);
+                writable().propose(type, hidden.id(), body, waiter);
             } catch (JsException e) {
                 waiter.applied(new ApplyResult.Refused(e.error()));
             }
@@ -387,7 +410,8 @@ final class RestoreRun {
     private ObjectNode complete(byte[] end) throws IOException, InterruptedException {
         long bytes =
                 onLoop(group.loopContext(), done -> done.complete(hidden.store().bytes()));
-        RestoreTarget.Restored restored = new RestoreTarget.Restored(group, hidden, bytes, end);
+        RecordType type = terms.parts() ? RecordType.IMPORT_PART : RecordType.IMPORT_END;
+        RestoreTarget.Restored restored = new RestoreTarget.Restored(group, hidden, bytes, type, end);
         return onLoop(
                 control,
                 done -> target.complete(restored, new RestoreTarget.Outcome() {

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.backup;
 
 import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -34,9 +35,10 @@ public interface RestoreTarget {
      *
      * @param stream to be used on the loop of {@code group} only
      * @param bytes what its messages count for
+     * @param endType the type of the record that makes it whole
      * @param end the body of the record that makes it whole
      */
-    record Restored(GroupContext group, StreamMachine stream, long bytes, byte[] end) {}
+    record Restored(GroupContext group, StreamMachine stream, long bytes, RecordType endType, byte[] end) {}
 
     /** How it went; one of these is told, on the loop. */
     interface Outcome {

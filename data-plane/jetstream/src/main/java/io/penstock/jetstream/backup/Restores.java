@@ -44,6 +44,7 @@ public final class Restores {
      * @param spills whether the stream archives, so that the backup may be larger than the disk
      * @param schemas whether every node knows schemas
      * @param mqtt whether every node knows MQTT sessions
+     * @param parts whether every node can take a stream's state in parts
      */
     public record Terms(
             UnaryOperator<ConsumerConfig> rules,
@@ -51,7 +52,8 @@ public final class Restores {
             long mostBytes,
             boolean spills,
             boolean schemas,
-            boolean mqtt) {}
+            boolean mqtt,
+            boolean parts) {}
 
     /**
      * A request for a restore.

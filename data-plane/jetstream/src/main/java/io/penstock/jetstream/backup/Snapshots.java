@@ -91,8 +91,9 @@ public final class Snapshots {
         if (!machine.config().name().equals(MqttStreams.QUEUE)) {
             return Stream.empty();
         }
+        int capacity = Math.toIntExact(4096 + machine.mqtt().encodedBytes());
         return Stream.of(machine.mqtt().freeze()).map(frozen -> {
-            ByteWriter out = new ByteWriter(4096);
+            ByteWriter out = new ByteWriter(capacity);
             frozen.accept(out);
             return new ArchiveEntry(ArchiveEntry.MQTT_SESSIONS, now, 0, 0, out.toBytes());
         });

@@ -37,6 +37,8 @@ final class TarConsumers {
     /** Configurations and states of all consumers together. */
     private static final int MOST_BYTES = 64 << 20;
 
+    private static final int MAX_CONSUMERS = 100_000;
+
     /** Pending messages of all consumers together. */
     private static final int MOST_PENDING = 1_000_000;
 
@@ -61,8 +63,8 @@ final class TarConsumers {
         if (twice) {
             throw new ArchiveException("consumer " + name + " is in the archive twice");
         }
-        if (Math.max(configs.size(), states.size()) > Archive.MOST_CONSUMERS) {
-            throw new ArchiveException("the archive has more than " + Archive.MOST_CONSUMERS + " consumers");
+        if (Math.max(configs.size(), states.size()) > MAX_CONSUMERS) {
+            throw new ArchiveException("the archive has more than " + MAX_CONSUMERS + " consumers");
         }
     }
 

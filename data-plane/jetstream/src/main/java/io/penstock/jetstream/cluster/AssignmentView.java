@@ -13,7 +13,6 @@ import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.placement.HaAssetLimit;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
-import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.DesiredCluster;
 import io.penstock.protocol.jetstream.GoTime;
@@ -108,6 +107,11 @@ final class AssignmentView implements Assignments {
     }
 
     @Override
+    public boolean clusterKnowsParts() {
+        return state.clusterVersion() >= VersionRange.STATE_PARTS;
+    }
+
+    @Override
     public boolean clusterArchives() {
         return state.clusterVersion() >= VersionRange.ARCHIVING;
     }
@@ -170,7 +174,7 @@ final class AssignmentView implements Assignments {
     }
 
     @Override
-    public Desired desired(StreamMachine stream) {
+    public Desired desired(StreamMachine stream, boolean tooLargeToMove) {
         StreamAssignment found = state.stream(stream.account(), stream.config().name());
         if (found == null || found.generation() != stream.generation() || found.version() < stream.version()) {
             return null;
@@ -183,8 +187,7 @@ final class AssignmentView implements Assignments {
                 .map(name -> new DesiredCluster.Peer(name, !node.rpc().online(name), PeerViews.shortName(name)))
                 .toList();
         boolean quorum = peers.stream().filter(peer -> !peer.offline()).count() * 2 > peers.size();
-        DesiredCluster.Status copy =
-                StreamCopy.mustWait(stream) ? DesiredCluster.Status.TOO_LARGE : DesiredCluster.Status.COPYING;
+        DesiredCluster.Status copy = tooLargeToMove ? DesiredCluster.Status.TOO_LARGE : DesiredCluster.Status.COPYING;
         return new Desired(
                 move.desired(),
                 new DesiredCluster(

@@ -380,4 +380,8 @@ public record JetStreamOptions(
                     archiveObjects);
         }
     }
+
+    public StateLimits stateLimits() {
+        return new StateLimits(memoryBudget());
+    }
 }

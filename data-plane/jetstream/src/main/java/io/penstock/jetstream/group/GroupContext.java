@@ -6,6 +6,8 @@ import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.StreamCopy;
+import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.StreamSet;
 import java.util.Random;
 
@@ -80,6 +82,17 @@ public interface GroupContext {
     /** Whether every node knows MQTT sessions. */
     default boolean clusterKnowsMqtt() {
         return !clustered() || assignments().clusterKnowsMqtt();
+    }
+
+    /** Whether every node knows {@link RecordType#IMPORT_PART} and the requests for parts. */
+    default boolean clusterKnowsParts() {
+        return !clustered() || assignments().clusterKnowsParts();
+    }
+
+    /** Whether a stream has too much state to start a move. */
+    default boolean tooLargeToMove(StreamMachine stream) {
+        return StreamCopy.mustWait(
+                stream, clusterKnowsParts() ? options().stateLimits().maxMoveBytes() : StreamCopy.MAX_REST_BYTES);
     }
 
     boolean isStopped();

@@ -42,7 +42,11 @@ public record PeerQuestion(Kind kind, String group, long stream, long number, St
         /** Which messages of the stream are damaged; the sequences in question follow the file. */
         DAMAGED(11, false),
         /** Whether the node finds the object that the file names. Needs cluster version 5. */
-        ARCHIVE_PROBE(12, false);
+        ARCHIVE_PROBE(12, false),
+        /** As {@link #REST}, but only the part whose offset is the number. Needs cluster version 8. */
+        REST_PART(13, true),
+        /** As {@link #DESCRIBE}, but one part. The file names the attempt, and the offset follows it. Needs cluster version 8. */
+        DESCRIBE_PART(14, false);
 
         private final int code;
         private final boolean aboutMove;

@@ -9,6 +9,7 @@ import io.penstock.jetstream.group.CheckpointParts;
 import io.penstock.jetstream.group.GroupApplier;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.GroupName;
+import io.penstock.jetstream.group.LargeAnswers;
 import io.penstock.jetstream.group.LeaderTask;
 import io.penstock.jetstream.group.PeerQuestion;
 import io.penstock.jetstream.move.Exporter;
@@ -41,6 +42,7 @@ public final class HostedGroup {
     private final GroupStreams leaders;
     private final Reconciler reconciler;
     private final Exporter exporter;
+    private final LargeAnswers largeAnswers;
     private final Repairs repairs;
     private final ReplicaComparison comparison;
     private final Archiver archiver;
@@ -70,7 +72,8 @@ public final class HostedGroup {
         this.leaders = new GroupStreams(applier, services.streams(), LeaderFeatures.ALL);
         this.reconciler = new Reconciler(
                 applier, leaders, registry, services.pendingRequests(), services.replies(), this::accepts);
-        this.exporter = new Exporter(applier, leaders, reconciler);
+        this.largeAnswers = new LargeAnswers(applier.loop());
+        this.exporter = new Exporter(applier, leaders, reconciler, largeAnswers);
         this.repairs = new Repairs(applier, registry, counts, leaders::reconfigured);
         this.comparison = new ReplicaComparison(applier, registry, counts, repairs::diverged);
         this.archiver = new Archiver(
@@ -172,7 +175,7 @@ public final class HostedGroup {
         }
         return question.kind().aboutMove()
                 ? exporter.answer(question)
-                : RepairRequests.answer(applier, repairs, comparison, question);
+                : RepairRequests.answer(applier, repairs, comparison, largeAnswers, question);
     }
 
     /** How a stream is copied from another replica; before {@link #start}. */

@@ -2,14 +2,17 @@ package io.penstock.jetstream.move;
 
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.LargeAnswers;
 import io.penstock.jetstream.group.PeerQuestion;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.part.StatePart;
 import io.penstock.jetstream.stream.GroupStreams;
 import io.penstock.jetstream.stream.StreamLeader;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * The side of a move that has the stream: hands out messages while it serves, fences it when the other side has nearly all,
@@ -19,11 +22,13 @@ public final class Exporter {
     private final GroupContext group;
     private final GroupStreams leaders;
     private final Reconciler reconciler;
+    private final LargeAnswers answers;
 
-    public Exporter(GroupContext group, GroupStreams leaders, Reconciler reconciler) {
+    public Exporter(GroupContext group, GroupStreams leaders, Reconciler reconciler, LargeAnswers answers) {
         this.group = group;
         this.leaders = leaders;
         this.reconciler = reconciler;
+        this.answers = answers;
     }
 
     /** Answers a question about a move; fails when this node does not lead the stream. */
@@ -37,19 +42,19 @@ public final class Exporter {
             return notLed(question);
         }
         boolean copies = question.kind() == PeerQuestion.Kind.MESSAGES || question.kind() == PeerQuestion.Kind.FENCE;
-        if (copies && StreamCopy.mustWait(stream)) {
+        if (copies && group.tooLargeToMove(stream)) {
             return PeerQuestion.failed("stream " + leader.name() + " has too much state to move");
         }
         return switch (question.kind()) {
             case MESSAGES -> messages(stream, question);
             case FENCE -> fence(leader, question.number());
-            case REST -> rest(leader);
+            case REST, REST_PART -> rest(leader, question);
             case ARRIVED -> CompletableFuture.completedFuture(new byte[0]);
             case PASS_ON -> {
                 leader.passedOn(question.rest(), question.number() == PublishForwarder.CAUGHT_UP);
                 yield CompletableFuture.completedFuture(new byte[] {PublishForwarder.TAKEN});
             }
-            case DESCRIBE, READ, CHECKED, REPAIR, WANTED, DAMAGED, ARCHIVE_PROBE ->
+            case DESCRIBE, DESCRIBE_PART, READ, CHECKED, REPAIR, WANTED, DAMAGED, ARCHIVE_PROBE ->
                 throw new IllegalArgumentException("no question of a move");
         };
     }
@@ -69,12 +74,31 @@ public final class Exporter {
                 .thenApply(page -> sized ? page.encode() : page.messages());
     }
 
-    private static CompletionStage<byte[]> rest(StreamLeader stream) {
+    private CompletionStage<byte[]> rest(StreamLeader stream, PeerQuestion question) {
         if (stream.machine().phase() != Phase.FENCED) {
             return PeerQuestion.failed("stream " + stream.name() + " is not fenced");
         }
         stream.overlaps();
-        return CompletableFuture.completedFuture(StreamCopy.rest(stream.machine()));
+        StreamMachine machine = stream.machine();
+        return question.kind() == PeerQuestion.Kind.REST
+                ? encode(machine)
+                : answers.part(StreamCopy.restKey(machine), question.number(), () -> encode(machine));
+    }
+
+    private CompletionStage<byte[]> encode(StreamMachine stream) {
+        Supplier<byte[]> rest = StreamCopy.rest(stream);
+        if (stream.encodedBytes() <= StatePart.MAX_BYTES) {
+            return CompletableFuture.completedFuture(rest.get());
+        }
+        CompletableFuture<byte[]> encoded = new CompletableFuture<>();
+        group.loopContext().background(rest, (bytes, failure) -> {
+            if (failure == null) {
+                encoded.complete(bytes);
+            } else {
+                encoded.completeExceptionally(failure);
+            }
+        });
+        return encoded;
     }
 
     private CompletionStage<byte[]> fence(StreamLeader stream, long version) {

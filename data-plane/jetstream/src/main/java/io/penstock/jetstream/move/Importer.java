@@ -13,6 +13,8 @@ import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.part.StatePart;
+import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -191,6 +193,8 @@ final class Importer implements LeaderTask {
                     step();
                 }
             });
+        } else if (life.is(State.FINISHING) && group.clusterKnowsParts()) {
+            copyPart(stream, 0);
         } else if (life.is(State.FINISHING)) {
             ask(PeerQuestion.Kind.REST, 0, this::rest);
         } else {
@@ -202,6 +206,25 @@ final class Importer implements LeaderTask {
         ask(PeerQuestion.Kind.FENCE, assignment.version(), done -> {
             life.transitionTo(State.FINISHING);
             step();
+        });
+    }
+
+    /** A failure or a new leader starts again at the first part. */
+    private void copyPart(StreamMachine stream, int offset) {
+        ask(PeerQuestion.Kind.REST_PART, offset, answer -> {
+            if (answer.length == 0) {
+                copyPart(stream, offset);
+                return;
+            }
+            StatePart part = StatePart.decode(new ByteReader(answer));
+            if (StreamCopy.accepts(stream, part)) {
+                propose(
+                        RecordType.IMPORT_PART,
+                        answer,
+                        part.isLast() ? this::step : () -> copyPart(stream, part.end()));
+            } else {
+                later(PAUSE);
+            }
         });
     }
 

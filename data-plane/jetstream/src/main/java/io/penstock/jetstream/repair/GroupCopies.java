@@ -4,6 +4,10 @@ import io.penstock.jetstream.group.CheckpointParts;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.PeerQuestion;
 import io.penstock.jetstream.group.PeerRequests;
+import io.penstock.jetstream.state.part.ReceivedParts;
+import io.penstock.jetstream.state.part.StatePart;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.storage.store.CopyThrottle;
 import io.penstock.storage.store.StoreTransfer;
 import java.io.ByteArrayInputStream;
@@ -13,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -25,6 +30,9 @@ import java.util.function.BiConsumer;
 public final class GroupCopies implements Copies {
     private static final int PIECE = 1 << 20;
     private static final long PATIENCE_SECONDS = 60;
+
+    /** How often the leader may answer that its checkpoint is not ready. */
+    private static final int MAX_WAITS = 30;
 
     private final StoreTransfer transfer;
     private final CopyThrottle throttle;
@@ -60,11 +68,12 @@ public final class GroupCopies implements Copies {
             group.loop().execute(() -> done.accept(null, new IOException("no other replica leads")));
             return;
         }
+        Remote source = new Remote(leader, id, index);
         background.execute(() -> {
             String name = null;
             Exception failure = null;
             try {
-                name = transfer.fetchOne(new Remote(leader, id, index), purpose, throttle);
+                name = transfer.fetchOne(source, purpose, throttle);
             } catch (IOException | RuntimeException e) {
                 failure = e;
             }
@@ -83,6 +92,7 @@ public final class GroupCopies implements Copies {
         private final String leader;
         private final long id;
         private final long index;
+        private final boolean inParts = group.clusterKnowsParts();
 
         Remote(String leader, long id, long index) {
             this.leader = leader;
@@ -92,7 +102,32 @@ public final class GroupCopies implements Copies {
 
         @Override
         public byte[] manifest() throws IOException {
-            return ask(PeerQuestion.Kind.DESCRIBE.encode(group.name(), id, index));
+            return inParts ? manifestInParts() : ask(PeerQuestion.Kind.DESCRIBE.encode(group.name(), id, index));
+        }
+
+        private byte[] manifestInParts() throws IOException {
+            byte[] head = PeerQuestion.Kind.DESCRIBE_PART.encode(
+                    group.name(), id, index, UUID.randomUUID().toString());
+            ReceivedParts received = new ReceivedParts();
+            for (int waits = 0; waits < MAX_WAITS; ) {
+                byte[] answer = ask(new ByteWriter(128)
+                        .raw(head, 0, head.length)
+                        .varint(received.length())
+                        .toBytes());
+                if (answer.length == 0) {
+                    waits++;
+                    continue;
+                }
+                StatePart part = StatePart.decode(new ByteReader(answer));
+                if (!received.accepts(part)) {
+                    throw new IOException("the checkpoint of node " + leader + " changed during the copy");
+                }
+                received.add(part);
+                if (part.isLast()) {
+                    return received.take();
+                }
+            }
+            throw new IOException("node " + leader + " takes too long to make a checkpoint");
         }
 
         @Override

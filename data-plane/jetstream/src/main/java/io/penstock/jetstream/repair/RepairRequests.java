@@ -1,6 +1,7 @@
 package io.penstock.jetstream.repair;
 
 import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.LargeAnswers;
 import io.penstock.jetstream.group.PeerQuestion;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -10,7 +11,11 @@ public final class RepairRequests {
     private RepairRequests() {}
 
     public static CompletionStage<byte[]> answer(
-            GroupContext group, Repairs repairs, ReplicaComparison comparison, PeerQuestion question) {
+            GroupContext group,
+            Repairs repairs,
+            ReplicaComparison comparison,
+            LargeAnswers answers,
+            PeerQuestion question) {
         return switch (question.kind()) {
             case DAMAGED -> repairs.losses().answer(question.stream(), question.rest());
             case CHECKED -> comparison.result(question.number());
@@ -19,18 +24,25 @@ public final class RepairRequests {
                 repairs.diverged(question.stream());
                 yield CompletableFuture.completedFuture(new byte[0]);
             }
-            case DESCRIBE, READ -> copy(group, repairs.copies(), question);
-            case MESSAGES, FENCE, REST, ARRIVED, PASS_ON, ARCHIVE_PROBE ->
+            case DESCRIBE, DESCRIBE_PART, READ -> copy(group, repairs.copies(), answers, question);
+            case MESSAGES, FENCE, REST, REST_PART, ARRIVED, PASS_ON, ARCHIVE_PROBE ->
                 throw new IllegalArgumentException("no question of a repair");
         };
     }
 
-    private static CompletionStage<byte[]> copy(GroupContext group, Copies copies, PeerQuestion question) {
+    private static CompletionStage<byte[]> copy(
+            GroupContext group, Copies copies, LargeAnswers answers, PeerQuestion question) {
         if (copies == null
                 || !group.leading()
                 || group.streams().repairing(question.stream())
                 || group.streams().diverged(question.stream())) {
             return PeerQuestion.failed("has no sound copy to give");
+        }
+        if (question.kind() == PeerQuestion.Kind.DESCRIBE_PART) {
+            return answers.part(
+                    question.file(),
+                    question.rest().varint(),
+                    () -> copies.describe(question.stream(), question.number()));
         }
         return question.kind() == PeerQuestion.Kind.DESCRIBE
                 ? copies.describe(question.stream(), question.number())

@@ -29,7 +29,7 @@ public enum Phase {
         return switch (type) {
             case STREAM_DELETE, FENCE, UNFENCE, ARCHIVE -> true;
             case STREAM_UPDATE, MESSAGES_LOST -> this != IMPORTING;
-            case IMPORT, IMPORT_END -> this == IMPORTING;
+            case IMPORT, IMPORT_PART, IMPORT_END -> this == IMPORTING;
             default -> this == SERVING;
         };
     }

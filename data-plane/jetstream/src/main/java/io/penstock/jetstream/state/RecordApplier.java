@@ -7,6 +7,7 @@ import io.penstock.jetstream.state.consumer.ProducerSequences;
 import io.penstock.jetstream.state.mqtt.MqttApplier;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
+import io.penstock.jetstream.state.part.StatePart;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -105,6 +106,7 @@ public final class RecordApplier {
             }
             case CLEANUP -> stream.cleanUp(now);
             case IMPORT -> StreamCopy.takeMessages(stream, in);
+            case IMPORT_PART -> StreamCopy.takePart(stream, StatePart.decode(in));
             case IMPORT_END -> StreamCopy.takeRest(stream, in);
             case FENCE -> stream.fence(in.varint());
             case UNFENCE -> stream.unfence(in.varint());

@@ -79,7 +79,9 @@ public enum RecordType {
     /** Replaces the stream's schemas. Needs cluster version 6. Body: expected generation, generation, bundle. */
     SCHEMAS(42),
     /** Changes the MQTT sessions of a queue. Needs cluster version 7. Body: see {@code MqttRecord}. */
-    MQTT(43);
+    MQTT(43),
+    /** A {@code StatePart} of the body of {@link #IMPORT_END}; the last part ends the import. Needs cluster version 8. */
+    IMPORT_PART(44);
 
     private static final RecordType[] BY_CODE = new RecordType[64];
 

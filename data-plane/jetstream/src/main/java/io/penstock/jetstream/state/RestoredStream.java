@@ -52,6 +52,11 @@ public final class RestoredStream {
         scratch.consumerTable().edit(scratch.consumer(name), consumer -> consumer.take(checked));
     }
 
+    /** The heap that the gathered state takes. */
+    public long memoryBytes() {
+        return scratch.memoryBytes();
+    }
+
     public int consumers() {
         return scratch.consumers().size();
     }
@@ -115,7 +120,7 @@ public final class RestoredStream {
         out.varint(firstSequence).varint(lastSequence).varint(lastTimestampNanos);
         // Nothing was sent that is missing here.
         out.varint(0);
-        return StreamCopy.withFeatures(out.block(scratch.encodeWhole()).bool(true), scratch);
+        return StreamCopy.withState(out, scratch, true).get();
     }
 
     /** The body of a record that brings messages: how one message is added to it. */

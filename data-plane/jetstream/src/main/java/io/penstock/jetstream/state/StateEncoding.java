@@ -40,17 +40,35 @@ record StateEncoding(
     /** The MQTT sessions, then the number and the fields of an earlier format. */
     private static final int MQTT_FORMAT = 6;
 
+    /** The parts that an import has received, then the number and the fields of an earlier format. */
+    private static final int PARTS_FORMAT = 7;
+
+    /** About what a consumer takes in a checkpoint, which is encoded on the heap. */
+    static final int CONSUMER_BYTES = 300;
+
     static int readFormat(long stream, ByteReader in) {
         int format = in.u8();
-        if (format < FIRST_FORMAT || format > MQTT_FORMAT) {
+        if (format < FIRST_FORMAT || format > PARTS_FORMAT) {
             throw new IllegalStateException("checkpoint of stream " + stream + " has format " + format
-                    + ", this version reads format " + MQTT_FORMAT + "; start the version that wrote it");
+                    + ", this version reads format " + PARTS_FORMAT + "; start the version that wrote it");
         }
         return format;
     }
 
+    /** A first size for the buffer of an encoding, so that a large one rarely has to double. */
+    int capacity() {
+        long bytes = 4096 + (long) consumers.size() * CONSUMER_BYTES + dedupe.encodedBytes();
+        bytes += messages.parts().length()
+                + (messages.hasMqtt() ? messages.mqtt().encodedBytes() : 0);
+        return (int) Math.min(1L << 30, bytes);
+    }
+
     /** The oldest format that holds the present state. */
     int checkpointFormat(boolean withMessages) {
+        return messages.parts().length() > 0 ? PARTS_FORMAT : formatWithoutParts(withMessages);
+    }
+
+    private int formatWithoutParts(boolean withMessages) {
         return messages.hasMqtt() ? MQTT_FORMAT : formatWithoutMqtt(withMessages);
     }
 
@@ -66,6 +84,13 @@ record StateEncoding(
     }
 
     Consumer<ByteWriter> freezeCheckpoint(int format, boolean withMessages) {
+        if (format == PARTS_FORMAT) {
+            int inner = formatWithoutParts(withMessages);
+            return messages.parts()
+                    .freeze()
+                    .andThen(out -> out.u8(inner))
+                    .andThen(freezeCheckpoint(inner, withMessages));
+        }
         if (format == MQTT_FORMAT) {
             int inner = formatWithoutMqtt(withMessages);
             return messages.mqtt()
@@ -85,6 +110,11 @@ record StateEncoding(
     }
 
     void decodeCheckpoint(int format, ByteReader in, boolean withMessages) {
+        if (format == PARTS_FORMAT) {
+            messages.parts().decode(in);
+            decodeCheckpoint(in.u8(), in, withMessages);
+            return;
+        }
         if (format == MQTT_FORMAT) {
             messages.mqtt().decode(in);
             decodeCheckpoint(in.u8(), in, withMessages);

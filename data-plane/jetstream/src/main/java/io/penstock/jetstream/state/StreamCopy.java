@@ -1,12 +1,18 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.header.MessageBytes;
+import io.penstock.jetstream.state.part.StatePart;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.JsError;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * How a stream gets from one group to another, as bodies of records: first its messages piece by piece, while the stream
@@ -21,13 +27,14 @@ import io.penstock.storage.StreamStore;
  */
 public final class StreamCopy {
 
+    /** The largest rest below cluster version 8, where it is one record. */
     public static final int MAX_REST_BYTES = 64 << 20;
 
     private StreamCopy() {}
 
-    /** Whether a move must wait, because the rest would not fit into one record. A fenced stream does not wait. */
-    public static boolean mustWait(StreamMachine stream) {
-        return stream.phase() != Phase.FENCED && stream.encodedBytes() > MAX_REST_BYTES;
+    /** Whether a move must wait, because the rest is too large. A fenced stream does not wait. */
+    public static boolean mustWait(StreamMachine stream, int maxBytes) {
+        return stream.phase() != Phase.FENCED && stream.encodedBytes() > maxBytes;
     }
 
     /** Adds a message to the body of an {@link RecordType#IMPORT} record. */
@@ -36,8 +43,14 @@ public final class StreamCopy {
         out.block(message.headers()).block(message.payload());
     }
 
-    /** What is to be known beside the messages. */
-    public static byte[] rest(StreamMachine stream) {
+    /** Differs between any two rests of fenced streams in one group. */
+    public static String restKey(StreamMachine stream) {
+        return stream.id() + " " + stream.placement().fencedBy() + " " + stream.version() + " "
+                + stream.lost().count();
+    }
+
+    /** Freezes the state beside the messages, to be encoded by any thread. */
+    public static Supplier<byte[]> rest(StreamMachine stream) {
         StreamState state = stream.store().state();
         ByteWriter out = new ByteWriter(4096);
         out.varint(state.firstSequence()).varint(state.lastSequence()).varint(state.lastTimestampNanos());
@@ -49,8 +62,7 @@ public final class StreamCopy {
             ranges.varint(from).varint(end - from);
             from = firstMissing(stream.store(), end);
         }
-        out.varint(count).raw(ranges).block(stream.encodeWhole());
-        return hasFeatures(stream) ? withFeatures(out.bool(false), stream) : out.toBytes();
+        return withState(out.varint(count).raw(ranges), stream, false);
     }
 
     private static boolean hasFeatures(StreamMachine stream) {
@@ -59,17 +71,30 @@ public final class StreamCopy {
                 || stream.messages().hasMqtt();
     }
 
-    static byte[] withFeatures(ByteWriter out, StreamMachine stream) {
+    static Supplier<byte[]> withState(ByteWriter head, StreamMachine stream, boolean mayExceedLimits) {
+        Consumer<ByteWriter> whole = stream.freezeWhole();
+        List<Consumer<ByteWriter>> tail = new ArrayList<>();
+        if (mayExceedLimits || hasFeatures(stream)) {
+            tail.add(out -> out.bool(mayExceedLimits));
+        }
         if (hasFeatures(stream)) {
-            stream.features().freeze().accept(out);
+            tail.add(stream.features().freeze());
         }
         if (stream.schemas().exists() || stream.messages().hasMqtt()) {
-            stream.schemas().freeze().accept(out);
+            tail.add(stream.schemas().freeze());
         }
         if (stream.messages().hasMqtt()) {
-            stream.mqtt().freeze().accept(out);
+            tail.add(stream.mqtt().freeze());
         }
-        return out.toBytes();
+        long sessionBytes = stream.messages().hasMqtt() ? stream.mqtt().encodedBytes() : 0;
+        return () -> {
+            ByteWriter block = new ByteWriter(4096);
+            whole.accept(block);
+            ByteWriter out = new ByteWriter(Math.toIntExact(sessionBytes + head.length() + block.length() + 4096));
+            out.raw(head).varint(block.length()).raw(block);
+            tail.forEach(field -> field.accept(out));
+            return out.toBytes();
+        };
     }
 
     /** The first deleted sequence from this one on, or 0. A mirror's gaps can be too long to visit. */
@@ -97,7 +122,24 @@ public final class StreamCopy {
         }
     }
 
+    public static boolean accepts(StreamMachine stream, StatePart part) {
+        return stream.messages().parts().accepts(part);
+    }
+
+    static void takePart(StreamMachine stream, StatePart part) {
+        if (!accepts(stream, part)) {
+            throw JsError.STREAM_GENERAL_ERROR.raise("a part of the stream's state is out of order");
+        }
+        stream.messages().parts().add(part);
+        stream.messages().touched();
+        if (part.isLast()) {
+            takeRest(stream, new ByteReader(stream.messages().parts().take()));
+        }
+    }
+
     static void takeRest(StreamMachine stream, ByteReader in) {
+        // An earlier leader may have begun to send parts.
+        var _ = stream.messages().parts().take();
         StreamStore store = stream.store();
         long first = in.varint();
         long last = in.varint();
@@ -119,7 +161,9 @@ public final class StreamCopy {
         if (last > store.state().lastSequence()) {
             store.skip(last, lastTime);
         }
-        byte[] whole = in.block();
+        int length = in.length();
+        ByteReader whole = new ByteReader(in.array(), in.position(), in.position() + length);
+        in.skip(length);
         boolean mayExceedLimits = in.hasMore() && in.bool();
         if (in.hasMore()) {
             stream.features().decode(in);
@@ -130,7 +174,7 @@ public final class StreamCopy {
         if (in.hasMore()) {
             stream.mqtt().decode(in);
         }
-        stream.adopt(new ByteReader(whole));
+        stream.adopt(whole);
         if (mayExceedLimits) {
             stream.retention().enforceAll();
         }

@@ -46,9 +46,6 @@ public final class StreamMachine implements Checkpointed {
     /** Heap of a stream without messages and consumers, its store apart. */
     private static final int FIXED_BYTES = 2_500;
 
-    /** About what a consumer takes in a checkpoint, which is encoded on the heap. */
-    private static final int ENCODED_CONSUMER_BYTES = 300;
-
     /** Fewer expired message ids than this wait for the next publish; they are not worth a record. */
     private static final int IDS_WORTH_A_RECORD = 1_000;
 
@@ -335,14 +332,14 @@ public final class StreamMachine implements Checkpointed {
     }
 
     /** Configuration, consumers, message ids and ends of life, for another group. */
-    byte[] encodeWhole() {
+    Consumer<ByteWriter> freezeWhole() {
         searches.finishAll();
-        ByteWriter out = new ByteWriter(4096).block(JetStreamJson.write(config()));
-        encoding.freeze(true).accept(out);
-        return out.toBytes();
+        Consumer<ByteWriter> state = encoding.freeze(true);
+        byte[] config = JetStreamJson.write(config());
+        return out -> state.accept(out.block(config));
     }
 
-    /** Takes over what {@link #encodeWhole} gave, and is at work from then on. */
+    /** Takes over what {@link #freezeWhole} gave, and is at work from then on. */
     void adopt(ByteReader in) {
         configure(JetStreamJson.readOwn(in.block(), StreamConfig.class));
         encoding.decode(in, true);
@@ -400,7 +397,7 @@ public final class StreamMachine implements Checkpointed {
         StreamConfig config = config();
         StreamPlacement placed = placement;
         long rolling = messages.rolling();
-        int capacity = (int) Math.min(1L << 30, 1024 + (long) consumers.size() * ENCODED_CONSUMER_BYTES);
+        int capacity = encoding.capacity();
         int format = encoding.checkpointFormat(!inMemory);
         Consumer<ByteWriter> state = encoding.freezeCheckpoint(format, !inMemory);
         return () -> {
@@ -524,15 +521,17 @@ public final class StreamMachine implements Checkpointed {
                 + lost().memoryBytes()
                 + archive().memoryBytes()
                 + schemas.bundle().length
+                + messages.parts().memoryBytes()
                 + (messages.hasMqtt() ? mqtt().memoryBytes() : 0)
                 + features().memoryBytes();
-        long ofConsumers =
-                consumers.memoryBytes() + (long) consumers.size() * ENCODED_CONSUMER_BYTES + searches.memoryBytes();
+        long ofConsumers = consumers.memoryBytes()
+                + (long) consumers.size() * StateEncoding.CONSUMER_BYTES
+                + searches.memoryBytes();
         return FIXED_BYTES + store.memoryBytes() + indexes + ofConsumers;
     }
 
-    /** Estimates the length of {@link #encodeWhole} and of the features' state. */
-    long encodedBytes() {
+    /** Estimates the length of {@link #freezeWhole} and of the features' state. */
+    public long encodedBytes() {
         long notEncoded = store.memoryBytes() + archive().memoryBytes();
         notEncoded += messages.hasMqtt() ? mqtt().memoryBytes() - mqtt().encodedBytes() : 0;
         return memoryBytes() - notEncoded - dedupe.memoryBytes() + dedupe.encodedBytes();
@@ -547,7 +546,7 @@ public final class StreamMachine implements Checkpointed {
                 filter.isLiteral() ? filter.patterns().size() : store.state().subjects();
         long span = store.state().lastSequence() - store.state().firstSequence();
         long initial = listsSubjects ? SequenceBitmap.memoryBytesOf(subjects, span) : 0;
-        return ConsumerState.memoryBytes(name, consumer) + ENCODED_CONSUMER_BYTES + initial;
+        return ConsumerState.memoryBytes(name, consumer) + StateEncoding.CONSUMER_BYTES + initial;
     }
 
     public long id() {

@@ -7,6 +7,7 @@ import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.index.ExpiryIndex;
 import io.penstock.jetstream.state.index.LostSequences;
 import io.penstock.jetstream.state.mqtt.MqttSessionTable;
+import io.penstock.jetstream.state.part.ReceivedParts;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.InvalidTransformException;
@@ -43,6 +44,7 @@ final class StreamMessages {
     private final ExpiryIndex expiry = new ExpiryIndex();
     private final LostSequences lost = new LostSequences();
 
+    private final ReceivedParts parts = new ReceivedParts();
     private final FeatureState features = new FeatureState();
     private final ScheduleIndex schedules = features.schedules();
     private Map<String, Source> sources = Map.of();
@@ -309,6 +311,11 @@ final class StreamMessages {
             mqtt = new MqttSessionTable(store, (subject, sequence) -> remove(sequence, subject, false));
         }
         return mqtt;
+    }
+
+    /** Empty except near the end of an import. */
+    ReceivedParts parts() {
+        return parts;
     }
 
     boolean hasMqtt() {

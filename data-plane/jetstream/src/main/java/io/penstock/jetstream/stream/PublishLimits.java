@@ -52,7 +52,7 @@ final class PublishLimits {
         }
         // The message itself is charged already, as one that waits.
         account.loopContext().settle();
-        ApiError noMemory = account.memoryRefusal(0);
+        ApiError noMemory = account.stateRefusal(stream, 0);
         return noMemory == null || deletes.getAsBoolean() ? null : noMemory;
     }
 

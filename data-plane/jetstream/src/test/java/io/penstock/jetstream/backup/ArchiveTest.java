@@ -3,6 +3,7 @@ package io.penstock.jetstream.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.penstock.jetstream.config.StateLimits;
 import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.mqtt.MqttSessionTable;
@@ -39,6 +40,8 @@ class ArchiveTest {
 
     @TempDir
     private Path directory;
+
+    private StateLimits limits = new StateLimits(1L << 30);
 
     private static byte[] resource(String name) {
         try (InputStream in = ArchiveTest.class.getResourceAsStream(name)) {
@@ -142,7 +145,7 @@ class ArchiveTest {
     private List<StoredMessage> read(byte[] bytes, StreamConfig config) throws IOException, InterruptedException {
         Path file = directory.resolve("archive");
         Files.write(file, bytes);
-        Archive archive = new Archive(() -> Files.newInputStream(file), TarSnapshot.Terms.of(-1, 0));
+        Archive archive = new Archive(() -> Files.newInputStream(file), TarSnapshot.Terms.of(-1, 0), limits);
         RestoredStream rest = new RestoredStream("A", config, NOW);
         archive.verify(config, rest, UnaryOperator.identity(), 0, (s, h, p) -> s + h + p);
         List<StoredMessage> messages = new ArrayList<>();
@@ -274,5 +277,21 @@ class ArchiveTest {
                 .extracting(p -> p.sequence() + ":" + p.deliveries())
                 .containsExactly("4:2", "6:1");
         assertThat(entry.progress().floorStream()).isEqualTo(3);
+    }
+
+    @Test
+    void theBoundsOnStateFollowTheServersMemory() throws Exception {
+        StreamConfig queue = CONFIG.toBuilder().name(MqttStreams.QUEUE).build();
+        // Zeros decode as a table without sessions.
+        byte[] large = archive(
+                stated(1, 1, 1, 0),
+                new ArchiveEntry(ArchiveEntry.MQTT_SESSIONS, NOW, 0, 0, new byte[ArchiveReader.MOST_BODY + 1]),
+                message("a", 1, "", "x"),
+                ArchiveEntry.END);
+        assertThat(read(large, queue)).hasSize(1);
+
+        limits = new StateLimits(1_000);
+        assertThatThrownBy(() -> read(large, queue)).hasMessageContaining("on this server");
+        refuses(sound(), "more memory");
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.penstock.jetstream.config.StateLimits;
 import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -120,7 +121,7 @@ class TarSnapshotTest {
 
     private List<Long> restore(byte[] tar) throws IOException, InterruptedException {
         byte[] bytes = framed(tar);
-        Archive archive = new Archive(() -> new ByteArrayInputStream(bytes), terms);
+        Archive archive = new Archive(() -> new ByteArrayInputStream(bytes), terms, new StateLimits(1L << 30));
         archive.verify(CONFIG, new RestoredStream("A", CONFIG, 2000), UnaryOperator.identity(), 0, (s, h, p) -> p);
         List<Long> sequences = new ArrayList<>();
         archive.messages(message -> sequences.add(message.sequence()));

@@ -128,7 +128,7 @@ class MqttSessionsTest {
         }
         assertThat((queue.machine.memoryBytes() - empty) / fleet.size()).isBetween(1_000L, 4_096L);
         assertThat(queue.machine.encodedBytes())
-                .isBetween((long) StreamCopy.rest(queue.machine).length, StreamCopy.MAX_REST_BYTES / 10L);
+                .isBetween((long) StreamCopy.rest(queue.machine).get().length, StreamCopy.MAX_REST_BYTES / 10L);
         queue.publish(fleet.getFirst(), 1, 0);
         for (MqttSessionState session : fleet) {
             queue.step(session, Kind.SENT_QOS1, 1);

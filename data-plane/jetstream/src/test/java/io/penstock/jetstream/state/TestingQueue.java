@@ -105,7 +105,7 @@ final class TestingQueue {
         held().forEach(sequence ->
                 StreamCopy.addMessage(messages, machine.store().load(sequence)));
         StreamCopy.takeMessages(target, new ByteReader(messages.toBytes()));
-        StreamCopy.takeRest(target, new ByteReader(StreamCopy.rest(machine)));
+        StreamCopy.takeRest(target, new ByteReader(StreamCopy.rest(machine).get()));
         machine = target;
     }
 

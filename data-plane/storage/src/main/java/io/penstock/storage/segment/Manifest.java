@@ -3,6 +3,7 @@ package io.penstock.storage.segment;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 
@@ -152,11 +153,13 @@ public record Manifest(
     }
 
     public byte[] encode() {
-        ByteWriter out = new ByteWriter(1024);
-        for (byte[] part : encodeParts()) {
+        byte[][] parts = encodeParts();
+        ByteWriter out = new ByteWriter(
+                Arrays.stream(parts).mapToInt(part -> part.length).sum());
+        for (byte[] part : parts) {
             out.raw(part, 0, part.length);
         }
-        return out.toBytes();
+        return out.array();
     }
 
     /** The file's bytes in order. The attachment, which may be large, is a part by itself and is not copied. */

@@ -89,7 +89,11 @@ final class CheckpointServer {
                         .filter(path -> wanted.test(StoreNames.incarnation(path)))
                         .toList(),
                 (name, manifest) -> out.text32(name).block32(manifest.encode()));
-        return new ByteWriter(1024).int32(VERSION).int32(count).raw(out).toBytesWithChecksum();
+        return new ByteWriter(out.length() + 12)
+                .int32(VERSION)
+                .int32(count)
+                .raw(out)
+                .toBytesWithChecksum();
     }
 
     private int visit(Supplier<List<Path>> directories, BiConsumer<String, Manifest> visitor) throws IOException {

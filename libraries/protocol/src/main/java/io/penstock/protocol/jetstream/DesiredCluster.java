@@ -42,7 +42,7 @@ public record DesiredCluster(
             @JsonProperty("type") String type) {
         public static final Status COPYING = new Status("copying to the desired replicas", "catchup");
         public static final Status TOO_LARGE =
-                new Status("waiting until message ids, TTLs and consumers take less than 64 MiB", "catchup");
+                new Status("waiting until message ids, TTLs and consumers are small enough to move", "catchup");
         public static final Status NO_QUORUM =
                 new Status("waiting for a majority of the desired replicas to be online", "quorum");
     }

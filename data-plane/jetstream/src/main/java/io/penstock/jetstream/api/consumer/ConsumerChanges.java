@@ -226,7 +226,7 @@ public final class ConsumerChanges {
             return;
         }
         long bytes = growth(stream.machine(), id, config);
-        ApiError noMemory = bytes > 0 ? stream.account().memoryRefusal(bytes) : null;
+        ApiError noMemory = bytes > 0 ? stream.account().stateRefusal(stream.machine(), bytes) : null;
         Runnable arrived;
         try {
             if (noMemory != null) {

@@ -73,7 +73,7 @@ public final class ClusterViews {
 
     /** Where a stream is to be; null when it is there. */
     static Assignments.Desired desired(GroupContext group, StreamMachine stream) {
-        return group.clustered() ? group.assignments().desired(stream) : null;
+        return group.clustered() ? group.assignments().desired(stream, group.tooLargeToMove(stream)) : null;
     }
 
     /** A stream's configuration with the replicas and the placement that were asked for, which it may not have yet. */

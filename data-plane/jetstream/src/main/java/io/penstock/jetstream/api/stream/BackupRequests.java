@@ -157,6 +157,7 @@ public final class BackupRequests {
                 unlimited ? -1 : most + archived + SLACK,
                 spills,
                 group.clusterKnowsSchemas(),
-                group.clusterKnowsMqtt());
+                group.clusterKnowsMqtt(),
+                group.clusterKnowsParts());
     }
 }

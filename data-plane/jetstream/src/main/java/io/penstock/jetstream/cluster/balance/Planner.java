@@ -81,7 +81,7 @@ final class Planner {
             blocked(
                     Obstacle.Kind.STREAM_TOO_LARGE,
                     from.leader,
-                    "%s > %s cannot move with over 64 MiB of message ids, TTLs and consumers. Its owner must reduce them."
+                    "%s > %s has too many message ids, TTLs and consumers to move. Its owner must reduce them."
                             .formatted(stream.account(), stream.stream()));
             return;
         }

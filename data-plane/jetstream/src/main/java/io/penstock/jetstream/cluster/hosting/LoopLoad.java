@@ -8,11 +8,11 @@ import io.penstock.jetstream.cluster.meta.MetaState;
 import io.penstock.jetstream.cluster.rpc.NodeLoad.GroupLoad;
 import io.penstock.jetstream.cluster.rpc.NodeLoad.Size;
 import io.penstock.jetstream.cluster.rpc.NodeLoad.StreamLoad;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.loop.Slices;
 import io.penstock.jetstream.quota.QuotaKey;
-import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.storage.StreamState;
@@ -38,7 +38,7 @@ final class LoopLoad {
 
     private static final int MAX_LISTED_MOVING = 256;
 
-    /** Half of what a move can hand over. A stream with more moves only with its group. */
+    /** Keeps the pause of a stream's move short. A stream with more moves only with its group. */
     private static final long MAX_HANDOVER_BYTES = 32L << 20;
 
     /** A loop that is less busy keeps no counter for each stream. */
@@ -119,6 +119,7 @@ final class LoopLoad {
     }
 
     private final class GroupScan {
+        private final GroupContext context;
         private final String name;
         private final boolean replicated;
         private final List<String> voters = new ArrayList<>();
@@ -131,6 +132,7 @@ final class LoopLoad {
         private long messages;
 
         GroupScan(HostedGroup group) {
+            context = group.context();
             name = group.context().assignedName();
             replicated = group.replicated();
             if (!replicated) {
@@ -163,7 +165,8 @@ final class LoopLoad {
             if (assigned == null || assigned.generation() != stream.generation()) {
                 return;
             }
-            Sample sample = new Sample(stream.account(), assigned.stream(), own, recent, StreamCopy.mustWait(stream));
+            Sample sample =
+                    new Sample(stream.account(), assigned.stream(), own, recent, context.tooLargeToMove(stream));
             if (assigned.target().isEmpty() && assigned.group().equals(name)) {
                 // A stream's move copies its whole archive, while its group's move copies only the indexes.
                 if (handoverBytes(stream, state) > MAX_HANDOVER_BYTES || stream.archivedBytes() > local) {

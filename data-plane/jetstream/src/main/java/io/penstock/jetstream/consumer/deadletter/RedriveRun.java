@@ -97,7 +97,7 @@ final class RedriveRun {
         long now = context.loop().steady();
         boolean toConsumer = redrive().subject().isEmpty();
         ApiError noMemory = toConsumer && !letters().redriven().isEmpty()
-                ? context.account().memoryRefusal(0)
+                ? context.account().stateRefusal(context.machine(), 0)
                 : null;
         if (now < nextBatchAt) {
             steps.after(nextBatchAt - now);

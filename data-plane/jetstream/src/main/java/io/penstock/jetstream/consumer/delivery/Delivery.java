@@ -215,7 +215,7 @@ public final class Delivery {
         if (held >= KeyOrder.MOST_HELD) {
             return true;
         }
-        boolean noMemory = context.account().memoryRefusal(0) != null;
+        boolean noMemory = context.account().stateRefusal(context.machine(), 0) != null;
         if (noMemory) {
             wakeIn(MEMORY_RETRY_NANOS);
         }
@@ -252,7 +252,7 @@ public final class Delivery {
     public ApiError pendingRefusal() {
         return live().ackPending() < PENDING_WITHOUT_MEMORY
                 ? null
-                : context.account().memoryRefusal(0);
+                : context.account().stateRefusal(context.machine(), 0);
     }
 
     private void wakeIn(long nanos) {

@@ -62,7 +62,7 @@ record Connection(QueueContext queue, Recipient recipient, Outbox outbox, String
         long added = request.subscriptions().stream()
                 .filter(each -> !held.contains(each.filter()))
                 .count();
-        ApiError noMemory = added == 0 ? null : queue.account().memoryRefusal(added * SUBSCRIPTION_BYTES);
+        ApiError noMemory = added == 0 ? null : queue.growthRefusal(added * SUBSCRIPTION_BYTES);
         if (noMemory != null) {
             reply.accept(Replies.refused(noMemory));
             return;

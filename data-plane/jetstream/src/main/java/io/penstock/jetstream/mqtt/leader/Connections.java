@@ -1,6 +1,7 @@
 package io.penstock.jetstream.mqtt.leader;
 
 import io.penstock.broker.mqtt.port.Attach;
+import io.penstock.jetstream.config.StateLimits;
 import io.penstock.jetstream.mqtt.link.Peer;
 import io.penstock.jetstream.mqtt.wire.Fields;
 import io.penstock.jetstream.mqtt.wire.Reply;
@@ -50,7 +51,10 @@ final class Connections {
                 ? Headers.NONE
                 : Fields.write(new ByteWriter(64), attach.will()).toBytes();
         boolean grows = queue.table().session(attach.clientId()) == null || will.length > MAX_WILL_BYTES_WITHOUT_MEMORY;
-        ApiError noMemory = grows ? queue.account().memoryRefusal((long) CONNECTION_BYTES + will.length) : null;
+        ApiError noMemory = grows ? queue.growthRefusal((long) CONNECTION_BYTES + will.length) : null;
+        if (!grows && will.length > 0) {
+            noMemory = queue.sizeRefusal(will.length, StateLimits::maxQueueBytes);
+        }
         if (noMemory != null) {
             reply.accept(Replies.refused(noMemory));
             return;

@@ -3,8 +3,10 @@ package io.penstock.jetstream.mqtt.leader;
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.config.StateLimits;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.PublishResult;
@@ -30,6 +32,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 
 /** The queue's log, timers and memory for one run of the leader. Nothing calls back after {@link #close}. */
 final class QueueContext {
@@ -90,6 +93,19 @@ final class QueueContext {
         StreamAssignment taking =
                 cluster == null ? null : cluster.taking(account().name(), Subjects.toUtf8(subject));
         return taking != null && !taking.config().noAck();
+    }
+
+    /** Why a new session, subscription or large will of this size is refused; null when it fits. */
+    ApiError growthRefusal(long bytes) {
+        ApiError refusal = account().memoryRefusal(bytes);
+        return refusal != null ? refusal : sizeRefusal(bytes, StateLimits::maxSessionBytes);
+    }
+
+    /** Why the queue's state may not grow by so much under one of its bounds; null when it may. */
+    ApiError sizeRefusal(long bytes, ToIntFunction<StateLimits> bound) {
+        return LimitErrors.sessionState(
+                stream.machine().encodedBytes() + bytes,
+                bound.applyAsInt(stream.group().options().stateLimits()));
     }
 
     WaitList logRoom() {

@@ -33,7 +33,8 @@ final class Window {
     boolean hasRoom() {
         return open.size() < size
                 && bytes < MAX_UNACKNOWLEDGED_BYTES
-                && (open.size() < MAX_WITHOUT_MEMORY || queue.account().memoryRefusal(0) == null);
+                && (open.size() < MAX_WITHOUT_MEMORY
+                        || queue.account().stateRefusal(queue.stream().machine(), 0) == null);
     }
 
     /** Adds a message of the session under the next free packet id. */
