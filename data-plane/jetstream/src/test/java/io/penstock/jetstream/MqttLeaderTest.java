@@ -368,8 +368,25 @@ class MqttLeaderTest {
         publish("t", 1, "a");
         assertThat(connect(withWill("known", 0)).payloads()).containsExactly("a");
         assertThat(queue().group().tooLargeToMove(queue().machine())).isFalse();
-        assertThat(queue().account().stateRefusal(queue().machine(), 8 << 20)).isNull();
-        assertThat(queue().account().stateRefusal(queue().machine(), 9 << 20).description())
-                .contains("56 MiB");
+
+        String error = "";
+        for (int i = 0; i < 200 && error.isEmpty(); i++) {
+            error = node.publish("$MQTT.send.other", "", "Nats-Msg-Id", i + "x".repeat(60_000))
+                    .at("/error/description")
+                    .asText();
+        }
+        assertThat(error).contains("56 MiB");
+        Client known = connect("known", 8);
+        publish("t", 1, "b");
+        publish("t", 2, "c");
+        assertThat(known.payloads()).containsExactly("a", "b", "c");
+
+        List<Boolean> accepted = new ArrayList<>();
+        for (int id = 1; id <= 9; id++) {
+            sender.session.publish(
+                    message("other", "", 2), 2, id, result -> accepted.add(result instanceof Result.Done));
+            node.loop.runAll();
+        }
+        assertThat(accepted.indexOf(false)).isEqualTo(8);
     }
 }

@@ -12,6 +12,7 @@ import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.config.MqttStreamConfigs;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.mqtt.MqttDrop;
+import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.DiscardPolicy;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -222,16 +223,42 @@ class MqttQueueLimitsTest {
         fill(60);
         cluster.nodes.run(2 * SECOND);
 
-        StreamMachine queue = cluster.members.values().stream()
-                .map(member -> member.host.stream(MqttStreams.QUEUE))
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElseThrow()
-                .machine();
+        StreamMachine queue = leader(cluster).machine();
         assertThat(queue.config().maxBytes()).isEqualTo(80_000);
         assertThat(queue.store().bytes()).isBetween(28_000L, 30_000L);
         assertThat(queue.mqtt().dropped(MqttDrop.QUEUE_FULL)
                         + queue.store().state().messages())
                 .isEqualTo(60);
+    }
+
+    @Test
+    void aLeaderThatDiesAsItDropsLeavesNothingUncounted() {
+        TestingMembers cluster = new TestingMembers(7, 3, 3, "");
+        cluster.awaitGroups(3);
+        var hosts = cluster.members.get("n1").host.hosts();
+        leave(new TestingAttachment(hosts, cluster.nodes::run, "absent"));
+        publisher = new TestingAttachment(hosts, cluster.nodes::run, "publisher");
+        fill(60);
+        cluster.create("S", 3, "\"max_bytes\":120000");
+        StreamLeader first = leader(cluster);
+        cluster.limit(storage(480_000, true));
+        for (int i = 0; i < 500_000 && first.machine().store().state().messages() == 60; i++) {
+            cluster.nodes.run(10_000);
+        }
+        assertThat(first.machine().mqtt().dropped(MqttDrop.QUEUE_FULL)).isPositive();
+        cluster.crash(first.group().options().serverName(), true);
+        cluster.nodes.run(10 * SECOND);
+
+        StreamMachine queue = leader(cluster).machine();
+        assertThat(queue.mqtt().dropped(MqttDrop.QUEUE_FULL))
+                .isEqualTo(60 - queue.store().state().messages());
+    }
+
+    private static StreamLeader leader(TestingMembers cluster) {
+        return cluster.members.values().stream()
+                .map(member -> member.host.stream(MqttStreams.QUEUE))
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElseThrow();
     }
 }

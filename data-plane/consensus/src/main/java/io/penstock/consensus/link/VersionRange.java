@@ -25,7 +25,7 @@ public record VersionRange(int lowest, int highest) {
     /** From this version on, nodes know MQTT sessions. */
     public static final int MQTT = 7;
 
-    /** From this version on, nodes move, restore and repair a stream's state in parts. */
+    /** From this version on, nodes move, restore and repair a stream's state in parts, and know MQTT's discard record. */
     public static final int STATE_PARTS = 8;
 
     /** What this release supports. */

@@ -9,7 +9,6 @@ import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.loop.SchemaThreads;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.ApiError;
-import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.function.BooleanSupplier;
 
 /** An account on one loop: its limits as that loop knows them, its way to clients, and its quotas. Owned by the loop. */
@@ -88,11 +87,6 @@ public final class AccountContext {
         ApiError refusal = memoryRefusal(bytes);
         if (refusal != null) {
             return refusal;
-        }
-        if (MqttStreams.QUEUE.equals(stream.config().name())) {
-            return LimitErrors.sessionState(
-                    stream.encodedBytes() + bytes,
-                    loopContext().options().stateLimits().maxQueueBytes());
         }
         // Every publish comes here, and the account's total is the cheaper figure.
         return shared.memory().bytes() + bytes > StateLimits.MAX_STATE_BYTES

@@ -20,7 +20,7 @@ public record StateLimits(long memoryBudget) {
         return share(6);
     }
 
-    /** An MQTT queue stops growing here, so that it can always move. */
+    /** An MQTT queue refuses what would add to its state here, so that it can still move. */
     public int maxQueueBytes() {
         return Math.min(MAX_STATE_BYTES, maxMoveBytes() / 8 * 7);
     }

@@ -18,6 +18,9 @@ record Connection(QueueContext queue, Recipient recipient, Outbox outbox, String
     /** A generous estimate of a subscription's heap, to ask the account's memory for. */
     private static final int SUBSCRIPTION_BYTES = 2_048;
 
+    /** The QoS 2 publishes that may await PUBREL while the queue's state is at its bound. */
+    private static final int MAX_OPEN_IDS_WHEN_FULL = 8;
+
     void publish(Request.Publish request, Consumer<Reply> reply) {
         int packetId = request.qos() == 2 ? request.packetId() : 0;
         MqttMessage message = request.message();
@@ -27,6 +30,15 @@ record Connection(QueueContext queue, Recipient recipient, Outbox outbox, String
                 request.serial(),
                 packetId,
                 MqttRecord.Message.of(message.subject(), message.headers(), message.payload()));
+        boolean grows = packetId != 0
+                && ownsSession()
+                && state().openPacketIds() >= MAX_OPEN_IDS_WHEN_FULL
+                && !state().isRepeat(request.serial(), packetId);
+        ApiError full = grows ? queue.trafficRefusal(0) : null;
+        if (full != null) {
+            reply.accept(Replies.refused(full));
+            return;
+        }
         queue.write(record, outcome -> {
             if (outcome instanceof MqttOutcome.Refused
                     && ownsSession()

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.mqtt.leader;
 
 import io.penstock.broker.mqtt.port.Attach;
-import io.penstock.jetstream.config.StateLimits;
 import io.penstock.jetstream.mqtt.link.Peer;
 import io.penstock.jetstream.mqtt.wire.Fields;
 import io.penstock.jetstream.mqtt.wire.Reply;
@@ -53,7 +52,7 @@ final class Connections {
         boolean grows = queue.table().session(attach.clientId()) == null || will.length > MAX_WILL_BYTES_WITHOUT_MEMORY;
         ApiError noMemory = grows ? queue.growthRefusal((long) CONNECTION_BYTES + will.length) : null;
         if (!grows && will.length > 0) {
-            noMemory = queue.sizeRefusal(will.length, StateLimits::maxQueueBytes);
+            noMemory = queue.trafficRefusal(will.length);
         }
         if (noMemory != null) {
             reply.accept(Replies.refused(noMemory));

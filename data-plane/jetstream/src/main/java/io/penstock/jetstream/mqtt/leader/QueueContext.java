@@ -6,7 +6,6 @@ import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.StreamAssignment;
-import io.penstock.jetstream.config.StateLimits;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.PublishResult;
@@ -18,7 +17,6 @@ import io.penstock.jetstream.state.mqtt.MqttDrop;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
 import io.penstock.jetstream.state.mqtt.MqttSessionTable;
-import io.penstock.jetstream.stream.PurgeRecord;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.jetstream.stream.StreamWriter;
 import io.penstock.protocol.Subjects;
@@ -32,7 +30,6 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
 
 /** The queue's log, timers and memory for one run of the leader. Nothing calls back after {@link #close}. */
 final class QueueContext {
@@ -62,7 +59,7 @@ final class QueueContext {
         this.stream = stream;
         this.failed = failed;
         this.size = new QueueSize(stream);
-        this.storage = new QueueStorage(stream, this::drop);
+        this.storage = new QueueStorage(stream, (record, then) -> propose(record, _ -> then.run()));
         this.logRoom = new WaitList(stream, () -> open && unloggedSteps < MAX_UNLOGGED_STEPS);
     }
 
@@ -98,14 +95,18 @@ final class QueueContext {
     /** Why a new session, subscription or large will of this size is refused; null when it fits. */
     ApiError growthRefusal(long bytes) {
         ApiError refusal = account().memoryRefusal(bytes);
-        return refusal != null ? refusal : sizeRefusal(bytes, StateLimits::maxSessionBytes);
+        return refusal != null
+                ? refusal
+                : sizeRefusal(bytes, stream.group().options().stateLimits().maxSessionBytes());
     }
 
-    /** Why the queue's state may not grow by so much under one of its bounds; null when it may. */
-    ApiError sizeRefusal(long bytes, ToIntFunction<StateLimits> bound) {
-        return LimitErrors.sessionState(
-                stream.machine().encodedBytes() + bytes,
-                bound.applyAsInt(stream.group().options().stateLimits()));
+    /** Why existing sessions and message ids may not add this much to the state; null when they may. */
+    ApiError trafficRefusal(long bytes) {
+        return sizeRefusal(bytes, stream.group().options().stateLimits().maxQueueBytes());
+    }
+
+    private ApiError sizeRefusal(long bytes, long maxBytes) {
+        return LimitErrors.sessionState(stream.machine().encodedBytes() + bytes, maxBytes);
     }
 
     WaitList logRoom() {
@@ -158,6 +159,11 @@ final class QueueContext {
 
     /** Queues a message that comes from no session. */
     void write(MqttMessage message, Consumer<MqttOutcome> done) {
+        ApiError full = Headers.value(message.headers(), "Nats-Msg-Id") == null ? null : trafficRefusal(0);
+        if (full != null && open) {
+            done.accept(new MqttOutcome.Refused(full));
+            return;
+        }
         write(
                 MqttRecord.Message.of(message.subject(), message.headers(), message.payload()),
                 this::publishRecord,
@@ -225,25 +231,6 @@ final class QueueContext {
             storage.poll();
             if (size.follow() || storage.isLarge()) {
                 pollLater();
-            }
-        });
-    }
-
-    private void drop(PurgeRecord purge, Runnable then) {
-        purge.propose(stream.group(), stream.machine(), new Waiter() {
-            @Override
-            public void applied(ApplyResult result) {
-                if (result instanceof ApplyResult.Count(long messages) && messages > 0) {
-                    countDropped(MqttDrop.QUEUE_FULL, messages);
-                }
-                if (open) {
-                    then.run();
-                }
-            }
-
-            @Override
-            public void unknown(Throwable cause) {
-                fail();
             }
         });
     }

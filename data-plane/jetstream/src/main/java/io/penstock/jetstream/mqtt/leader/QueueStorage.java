@@ -4,9 +4,8 @@ import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.quota.QuotaKey;
-import io.penstock.jetstream.stream.PurgeRecord;
+import io.penstock.jetstream.state.mqtt.MqttRecord;
 import io.penstock.jetstream.stream.StreamLeader;
-import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.jetstream.DiscardPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StreamStore;
@@ -24,12 +23,14 @@ final class QueueStorage {
     /** Once this much has been written during one check, publishes meet the account's limit again. */
     private static final long MAX_UNCHECKED_BYTES = 16 << 20;
 
+    private static final int MAX_DROPPED_PER_RECORD = 1_000;
+
     /** Only a count shows a new reservation. */
     private static final long RECOUNT_NANOS = 60_000_000_000L;
 
     private final StreamLeader stream;
     private final AccountContext account;
-    private final BiConsumer<PurgeRecord, Runnable> drop;
+    private final BiConsumer<MqttRecord, Runnable> drop;
 
     /** Negative if the queue has no limit to stay within. */
     private long limit = -1;
@@ -44,8 +45,8 @@ final class QueueStorage {
     private long unchecked;
     private boolean checking;
 
-    /** @param drop logs a purge, counts its messages and calls back */
-    QueueStorage(StreamLeader stream, BiConsumer<PurgeRecord, Runnable> drop) {
+    /** @param drop logs a record and calls back once it is applied */
+    QueueStorage(StreamLeader stream, BiConsumer<MqttRecord, Runnable> drop) {
         this.stream = stream;
         this.account = stream.account();
         this.drop = drop;
@@ -70,7 +71,12 @@ final class QueueStorage {
 
     /** Whether a message may pass the account's limit, because older ones will be dropped for it. */
     boolean makesRoomFor(int bytes) {
-        return limit > 0 && bytes <= allowed() && unchecked <= MAX_UNCHECKED_BYTES;
+        return limit > 0 && canDrop() && bytes <= allowed() && unchecked <= MAX_UNCHECKED_BYTES;
+    }
+
+    /** {@link MqttRecord.Discard} needs the same cluster version as state in parts. */
+    private boolean canDrop() {
+        return stream.group().clusterKnowsParts();
     }
 
     void written(int bytes) {
@@ -96,7 +102,7 @@ final class QueueStorage {
     }
 
     private void check() {
-        if (checking) {
+        if (checking || !canDrop()) {
             return;
         }
         unchecked = 0;
@@ -139,8 +145,8 @@ final class QueueStorage {
             written(0);
             return;
         }
-        long end = Math.min(last, store().sliceEnd(first, PurgeRecord.slice(store())));
-        drop.accept(new PurgeRecord(SubjectFilter.ALL, end + 1, 0, 0), () -> dropUpTo(last));
+        long end = Math.min(last, store().sliceEnd(first, MAX_DROPPED_PER_RECORD));
+        drop.accept(new MqttRecord.Discard(end), () -> dropUpTo(last));
     }
 
     /** Ignores a count that is under way. */

@@ -34,7 +34,7 @@ final class Window {
         return open.size() < size
                 && bytes < MAX_UNACKNOWLEDGED_BYTES
                 && (open.size() < MAX_WITHOUT_MEMORY
-                        || queue.account().stateRefusal(queue.stream().machine(), 0) == null);
+                        || (queue.account().memoryRefusal(0) == null && queue.trafficRefusal(0) == null));
     }
 
     /** Adds a message of the session under the next free packet id. */

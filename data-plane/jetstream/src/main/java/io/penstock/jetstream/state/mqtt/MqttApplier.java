@@ -36,6 +36,10 @@ public final class MqttApplier {
             case MqttRecord.WillDone done -> table.removeWill(done.will()) ? Status.DONE : Status.STALE;
             case MqttRecord.Expire _ -> expire();
             case MqttRecord.Remove remove -> remove(table.session(remove.clientId()));
+            case MqttRecord.Discard discard -> {
+                table.discard(discard.lastSequence(), now);
+                yield Status.DONE;
+            }
             case MqttRecord.Dropped dropped -> {
                 table.countDropped(dropped.reason(), dropped.count(), now);
                 yield Status.DONE;

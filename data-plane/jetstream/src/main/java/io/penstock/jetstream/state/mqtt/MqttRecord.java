@@ -176,6 +176,14 @@ public sealed interface MqttRecord {
         }
     }
 
+    /** Removes the messages up to a sequence, and counts those that were still needed. Needs cluster version 8. */
+    record Discard(long lastSequence) implements MqttRecord {
+        @Override
+        public void encode(ByteWriter out) {
+            out.u8(14).varint(lastSequence);
+        }
+    }
+
     static MqttRecord decode(ByteReader in) {
         int code = in.u8();
         return switch (code) {
@@ -195,6 +203,7 @@ public sealed interface MqttRecord {
             case 11 -> new Expire();
             case 12 -> new Remove(in.text());
             case 13 -> new Dropped(MqttDrop.of(in.u8()), in.varint());
+            case 14 -> new Discard(in.varint());
             default ->
                 throw new IllegalStateException("MQTT record of unknown kind " + code + ": written by a newer version");
         };

@@ -184,6 +184,13 @@ public final class MqttSessionTable {
         drops.set(at, 2, now);
     }
 
+    void discard(long lastSequence, long now) {
+        long needed = sweep.removeUpTo(lastSequence);
+        if (needed > 0) {
+            countDropped(MqttDrop.QUEUE_FULL, needed, now);
+        }
+    }
+
     void putWill(MqttDueWill will) {
         removeWill(will.id());
         wills.put(will);

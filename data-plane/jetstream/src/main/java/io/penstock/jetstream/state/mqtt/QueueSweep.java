@@ -33,6 +33,19 @@ final class QueueSweep {
         }
     }
 
+    /** Removes all messages up to a sequence, and returns how many of them were still needed. */
+    long removeUpTo(long last) {
+        long needed = 0;
+        for (long sequence = store.nextSequence(SubjectFilter.ALL, 1, last);
+                sequence != 0;
+                sequence = store.nextSequence(SubjectFilter.ALL, sequence + 1, last)) {
+            String subject = store.subjectOf(sequence);
+            needed += interest.needs(sequence, subject) ? 1 : 0;
+            remover.accept(subject, sequence);
+        }
+        return needed;
+    }
+
     /** Has the messages from this sequence on checked by later slices. */
     void request(long sequence) {
         if (sequence <= store.state().lastSequence()) {
