@@ -8,6 +8,7 @@ prove_archive() {
   debian_tool psql postgresql-client
   debian_tool openssl openssl
   debian_tool ip iproute2
+  require mosquitto
   install_terraform
   "$ROOT/penstock" package
   playwright_proof archive

@@ -9,6 +9,7 @@ prove_zones() {
   install_kubernetes
   for tool in runc skopeo umoci haproxy curl; do debian_tool "$tool" "$tool"; done
   debian_tool nft nftables
+  require mosquitto
   conda_tool postgresql=18
   install_go_tools
   install_browser

@@ -44,6 +44,7 @@ const VALUES = {
   client: { host: HOSTS.nats, proxyProtocol: true },
   websocket: { host: HOSTS.nats, port: 9443, proxyProtocol: true },
   leafnodes: { enabled: true, host: HOSTS.nats, proxyProtocol: true },
+  mqtt: { enabled: true, host: HOSTS.nats, proxyProtocol: true },
   database: { host: HOSTS.database },
   keycloak: { url: KEYCLOAK_URL },
   mail: { host: HOSTS.mail, port: 465, tls: 'implicit', from: 'Penstock <hello@penstock.test>' },
@@ -176,6 +177,23 @@ test("nodes and the control plane see the tenant's own address", async () => {
   const { organizations } = await ada.call<{ organizations: [{ id: string }] }>('GET', '/me');
   const audit = await ada.call<{ data: { ip: string | null }[] }>('GET', `/orgs/${organizations[0].id}/audit-events`);
   expect([...new Set(audit.data.flatMap(({ ip }) => ip ?? []))]).toEqual([TENANT]);
+});
+
+test("a device's command lines work over TLS through the balancer", async () => {
+  const stream = await newStream('PLANT');
+  const device = await ada.call<Record<'mqtt_url' | 'publish_command' | 'subscribe_command', string>>(
+    'POST',
+    `/accounts/${ada.account}/mqtt/devices`,
+    { name: 'press', publish: [`${stream}/#`], subscribe: [`${stream}/#`] },
+  );
+  expect(device.mqtt_url).toBe(`mqtts://${HOSTS.nats}:8883`);
+  const shell = (line: string) => run('bash', ['-c', `timeout 60 ${line}`]);
+  shell(`${device.subscribe_command} -c -i press -E`);
+  shell(device.publish_command);
+  expect(shell(`${device.subscribe_command} -c -i press -C 1`)).toBe('PLANT/test hello\n');
+  expect(await ada.call('GET', `/accounts/${ada.account}/streams/${stream}`)).toMatchObject({
+    state: { messages: '1' },
+  });
 });
 
 test('the session works on every replica, and billing reads the usage reports', async () => {

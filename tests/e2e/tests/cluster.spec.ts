@@ -57,8 +57,9 @@ test('the margin of a stream goes down with each node that is lost and comes bac
     await expect(page.getByText('No quorum', { exact: true }).first()).toBeVisible({ timeout: 120_000 });
     await expect(owner.call('PATCH', `/accounts/${owner.account}/streams/SAFE`, { description: 'late' })).rejects.toThrow(/has no quorum/);
   } finally {
-    node('start', lost);
+    // The isolated node goes first: a restarted node is ready only once all its groups have leaders.
     node('start', second);
+    node('start', lost);
   }
   await owner.goto('/cluster');
   await expect(page.getByRole('listitem').filter({ hasText: lost })).toContainText('serving', { timeout: 120_000 });
