@@ -98,7 +98,7 @@ export function PlanDialog({ subscription, plan, onClose }: Props) {
         : `You are on ${plan.name} now.`;
     });
   const when = later
-    ? `${subscription.plan.name} holds until ${dayText(preview.effective_at)}. Nothing is deleted.`
+    ? `${subscription.plan.name} holds until ${dayText(preview.effective_at)}. Streams keep their messages.`
     : 'The new limits hold at once.';
   return (
     <FormDialog

@@ -115,9 +115,14 @@ class MqttQueueLimitsTest {
     void theDefaultSizeFollowsTheLimitDownAndUp() {
         start(Limit.POOLED, 1_000_000);
         List<String> sent = fill(200);
+        limit(storage(300_000, true));
+        assertThat(queue().store().state().messages()).as("all still fit").isEqualTo(200);
+
         limit(storage(100_000, true));
-        assertThat(queue().config().maxBytes()).isEqualTo(50_000);
+        assertThat(queue().store().bytes()).isBetween(92_000L, 93_750L);
         assertKeptTheNewestAndCountedTheRest(sent);
+        node.loop.advance(2 * SECOND);
+        assertThat(queue().config().maxBytes()).isEqualTo(50_000);
 
         limit(storage(-1, true));
         assertThat(queue().config().maxBytes()).isEqualTo(MqttStreams.DEFAULT_QUEUE_BYTES);

@@ -134,9 +134,11 @@ public class MqttResource {
         }
 
         QueueSettings patched(ObjectNode raw, MqttPatch patch, QueueSettings defaults) {
+            // The broker lowers a default size only once the queued messages fit, so a repeated null must not.
+            long defaultBytes = queueSizeIsDefault ? queueMaxBytes : defaults.queueMaxBytes;
             return new QueueSettings(
                     raw.has("queue_max_bytes")
-                            ? Objects.requireNonNullElse(patch.queueMaxBytes(), defaults.queueMaxBytes)
+                            ? Objects.requireNonNullElse(patch.queueMaxBytes(), defaultBytes)
                             : queueMaxBytes,
                     raw.has("queue_max_bytes") ? patch.queueMaxBytes() == null : queueSizeIsDefault,
                     raw.has("queue_discard")

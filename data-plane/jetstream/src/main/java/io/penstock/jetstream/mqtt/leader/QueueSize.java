@@ -41,8 +41,9 @@ final class QueueSize {
             return false;
         }
         long now = stream.group().loop().steady();
-        // Above its max_bytes, a queue with discard new would refuse the empty records too.
-        if (!refuses(0) && (asked != wanted || now - askedAt >= RETRY_NANOS)) {
+        // A size below what is queued would drop messages that fit the account, or refuse even the empty records.
+        boolean fits = stream.machine().store().bytes() <= wanted && !refuses(0);
+        if (fits && (asked != wanted || now - askedAt >= RETRY_NANOS)) {
             asked = wanted;
             askedAt = now;
             stream.account()
