@@ -203,8 +203,11 @@ final class RestoreRun {
             }
             if (choices.replaceMqtt) {
                 newer.delete();
-            } else if (!choices.keepMqtt) {
-                newer.requireNone();
+            } else {
+                newer.keep(
+                        manifest.streams(),
+                        choices.keepMqtt || choices.keepStreams,
+                        choices.keepMqtt || choices.allowMissing);
             }
             databases.markStreamsStarted();
         }

@@ -97,16 +97,20 @@ public final class NewerMqttStreams {
         return byAccount.getOrDefault(copy.account(), List.of()).stream().anyMatch(found -> found.isIn(copy));
     }
 
-    /** Lists them and stops the restore, if there are any. */
-    public void requireNone() {
-        byAccount.values().stream()
-                .flatMap(List::stream)
-                .forEach(found -> workers.progress()
-                        .warn("stream %s of account %s in %s is not the backup's, and has %d messages"
-                                .formatted(found.name, found.account, found.region.name(), found.messages)));
-        if (!byAccount.isEmpty()) {
+    /**
+     * Warns of each stream, and stops the restore unless all may stay.
+     *
+     * @param sameRegion whether a stream may stay in a region for which the backup has a copy
+     * @param otherRegion whether a stream may stay in any other region
+     */
+    public void keep(List<StreamCopy> copies, boolean sameRegion, boolean otherRegion) {
+        List<Found> all = byAccount.values().stream().flatMap(List::stream).toList();
+        all.forEach(found -> workers.progress()
+                .warn("stream %s of account %s in %s is not the backup's, and has %d messages"
+                        .formatted(found.name, found.account, found.region.name(), found.messages)));
+        if (!all.stream().allMatch(found -> copies.stream().anyMatch(found::isIn) ? sameRegion : otherRegion)) {
             throw new AdminException("devices have reconnected and created new MQTT streams. Run this restore again"
-                    + " with --replace-mqtt to delete those for the backup's sessions and retained messages,"
+                    + " with --replace-mqtt to delete them and restore the backup's sessions and retained messages,"
                     + " or with --keep-mqtt to keep them.");
         }
     }

@@ -235,7 +235,7 @@ class StreamsWireTest {
                     .close();
         }
         List<Manifest.StreamCopy> copies = copy().copies();
-        NewerMqttStreams.find(nodes, copies, workers).requireNone();
+        NewerMqttStreams.find(nodes, copies, workers).keep(copies, false, false);
         deleteMqtt();
         try (MqttWireClient early = device(mqttPort, "early")) {
             early.publish(Publish.of("b", "newer", 1).retained());
@@ -244,7 +244,9 @@ class StreamsWireTest {
         StreamRestore restore = new StreamRestore(nodes, backup, copies, workers);
         NewerMqttStreams newer = NewerMqttStreams.find(nodes, copies, workers);
         assertThat(restore.existing(newer)).isEmpty();
-        assertThatThrownBy(newer::requireNone).hasMessageContainingAll("reconnected", "--replace-mqtt");
+        newer.keep(copies, /* sameRegion= */ true, /* otherRegion= */ false);
+        assertThatThrownBy(() -> newer.keep(copies, /* sameRegion= */ false, /* otherRegion= */ true))
+                .hasMessageContainingAll("reconnected", "--replace-mqtt");
         newer.delete();
         restore.restore(/* survivors= */ true);
 
