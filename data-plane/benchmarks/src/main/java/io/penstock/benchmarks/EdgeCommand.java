@@ -1,5 +1,7 @@
 package io.penstock.benchmarks;
 
+import static io.penstock.testkit.ServerProcess.freePort;
+
 import io.penstock.benchmarks.NatsBench.Figures;
 import io.penstock.benchmarks.Report.Round;
 import io.penstock.benchmarks.process.ServerProcess;
@@ -81,17 +83,17 @@ final class EdgeCommand implements Callable<Integer> {
     }
 
     private static Link leafLink() throws IOException {
-        int port = ServerProcess.freePort();
+        int port = freePort();
         return new Link(listener(port), remote(port), "Leafnode connection created");
     }
 
     private static Link gatewayLink() throws IOException {
-        int port = ServerProcess.freePort();
+        int port = freePort();
         String east = "{name: east, url: \"nats://127.0.0.1:" + port + "\"}";
         return new Link(
                 gateway("east", port, ""),
                 // No server slows a gateway for one subscriber, so this one may fall behind by a whole run.
-                gateway("west", ServerProcess.freePort(), east) + "max_pending: 2000MB\n",
+                gateway("west", freePort(), east) + "max_pending: 2000MB\n",
                 "Outbound gateway connection to");
     }
 
@@ -136,7 +138,7 @@ final class EdgeCommand implements Callable<Integer> {
 
     /** Links of one account are told each other's interest, so their cost grows with the square of their number. */
     private void idle(Side side, int links, int accounts) throws IOException, InterruptedException {
-        int port = ServerProcess.freePort();
+        int port = freePort();
         String users = IntStream.range(0, accounts)
                 .mapToObj(i -> "A%1$d { users: [{user: u%1$d, password: p}] }".formatted(i))
                 .collect(Collectors.joining("\n", "accounts {\n", "\n}\n"));

@@ -1,5 +1,7 @@
 package io.penstock.benchmarks.process;
 
+import static io.penstock.testkit.ServerProcess.freePort;
+
 import io.penstock.benchmarks.client.Api;
 import io.penstock.benchmarks.client.ApiConnection;
 import java.io.IOException;
@@ -35,7 +37,7 @@ public final class Cluster implements AutoCloseable {
         try {
             List<Integer> routes = new ArrayList<>();
             while (routes.size() < size) {
-                routes.add(ServerProcess.freePort());
+                routes.add(freePort());
             }
             for (int i = 0; i < routes.size(); i++) {
                 Node node = new Node(executable, cluster.folder, "n" + (i + 1), settings);
@@ -86,6 +88,10 @@ public final class Cluster implements AutoCloseable {
         for (Node node : which) {
             while (!node.healthy()) {
                 if (System.nanoTime() - begin > limitSeconds * 1_000_000_000L) {
+                    // A peer that has ended is the likely cause, and its check throws with its own log.
+                    for (Node peer : which) {
+                        peer.healthy();
+                    }
                     throw new IOException(node.name() + " is not ready after " + limitSeconds + " s; its log is "
                             + Files.readAllLines(node.log()).stream()
                                     .skip(Math.max(

@@ -1,5 +1,7 @@
 package io.penstock.benchmarks.process;
 
+import static io.penstock.testkit.ServerProcess.freePort;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
@@ -28,14 +30,14 @@ public final class Node {
     private final Path executable;
     private final Path folder;
     private final String name;
-    private final int port = ServerProcess.freePort();
-    private final int monitor = ServerProcess.freePort();
-    private final int leafPort = ServerProcess.freePort();
-    private final int mqttPort = ServerProcess.freePort();
+    private final int port = freePort();
+    private final int monitor = freePort();
+    private final int leafPort = freePort();
+    private final int mqttPort = freePort();
     private final Settings settings;
     private Process process;
 
-    public Node(Path executable, Path folder, String name, Settings settings) throws IOException {
+    public Node(Path executable, Path folder, String name, Settings settings) {
         this.settings = settings;
         this.executable = executable;
         this.folder = folder;

@@ -1,9 +1,10 @@
 package io.penstock.benchmarks.process;
 
+import static io.penstock.testkit.ServerProcess.freePort;
+
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -113,12 +114,6 @@ public final class ServerProcess implements AutoCloseable {
                 return FileVisitResult.CONTINUE;
             }
         });
-    }
-
-    public static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private static boolean accepts(int port) {
