@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/terraform"
 
 	"github.com/penstock/terraform-provider-penstock/internal/api"
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
 // Other tests share the organisation and need its plan, which it could not choose again. So this one names that plan only.
@@ -44,7 +45,7 @@ func TestAccBilling(t *testing.T) {
 		return err
 	}
 	must(t, stillUnlimited(nil))
-	resource.Test(t, resource.TestCase{ProtoV6ProviderFactories: factories, CheckDestroy: stillUnlimited, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{CheckDestroy: stillUnlimited, Steps: []resource.TestStep{
 		{Config: fmt.Sprintf(billing, `po_number = "7"`), Check: resource.ComposeAggregateTestCheckFunc(
 			resource.TestCheckResourceAttr("penstock_billing_profile.x", "complete", "true"),
 			resource.TestCheckResourceAttr("data.penstock_limits.x", "plan", "unlimited"),

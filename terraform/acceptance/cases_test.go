@@ -31,18 +31,18 @@ func begin(t *testing.T, configuration string) (*folder, *api.Client, string, fu
 	f := workIn(t, with(configuration))
 	f.destroyLater()
 	f.mustRun("apply", "-auto-approve", "-no-color")
-	return f, client, strings.TrimSpace(f.mustRun("output", "-raw", "account")), with
+	return f, client, f.output("account"), with
 }
 
 // mustUpdate applies a configuration whose plan changes so many objects in place and makes and removes none.
+// An apply prints its plan first.
 func (f *folder) mustUpdate(configuration string, objects int) {
 	f.t.Helper()
 	f.write(configuration)
 	want := fmt.Sprintf("0 to add, %d to change, 0 to destroy", objects)
-	if out := f.mustRun("plan", "-no-color"); !strings.Contains(out, want) {
+	if out := f.mustRun("apply", "-auto-approve", "-no-color"); !strings.Contains(out, want) {
 		f.t.Errorf("want %q:\n%s", want, out)
 	}
-	f.mustRun("apply", "-auto-approve", "-no-color")
 	f.mustHaveNoChanges()
 }
 
@@ -168,13 +168,12 @@ func TestAccDriftByTheCLI(t *testing.T) {
 	c := cliOf(t, client, account)
 	mended := func(want ...string) {
 		t.Helper()
-		out := f.mustRun("plan", "-no-color")
+		out := f.mustRun("apply", "-auto-approve", "-no-color")
 		for _, each := range want {
 			if !strings.Contains(out, each) {
 				t.Errorf("the plan does not say %q:\n%s", each, out)
 			}
 		}
-		f.mustRun("apply", "-auto-approve", "-no-color")
 		f.mustHaveNoChanges()
 	}
 	c.run("stream", "edit", "S", "--max-age", "9h", "--force")
@@ -266,10 +265,9 @@ resource "penstock_consumer" "c" {
 		t.Errorf("%s messages are left after a reset, want 3", got)
 	}
 	f.write(with(config("max_waiting = 30\non_immutable_change = \"recreate\"")))
-	if out := f.mustRun("plan", "-no-color"); !strings.Contains(out, "1 to add, 0 to change, 1 to destroy") {
+	if out := f.mustRun("apply", "-auto-approve", "-no-color"); !strings.Contains(out, "1 to add, 0 to change, 1 to destroy") {
 		t.Errorf("recreate:\n%s", out)
 	}
-	f.mustRun("apply", "-auto-approve", "-no-color")
 	if got := pending(); got != "5" {
 		t.Errorf("%s messages are left for a new consumer, want 5", got)
 	}

@@ -10,6 +10,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/config"
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	"github.com/hashicorp/terraform-plugin-testing/terraform"
+
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
 // ownAddress reserves a port on the address that the local stack lets tenants name.
@@ -74,5 +76,5 @@ resource "penstock_connector" "queue" {
 	for i := range steps {
 		steps[i].ConfigVariables = config.Variables{"kafka_password": config.StringVariable(secret)}
 	}
-	resource.Test(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: steps})
+	providertest.Run(t, resource.TestCase{Steps: steps})
 }

@@ -100,7 +100,7 @@ output "names" { value = join(" ", concat([data.penstock_consumer.c.name], sort(
 func TestAccNamesThatClientsCanMake(t *testing.T) {
 	t.Parallel()
 	f, _, account, with := begin(t, strings.ReplaceAll(named, "MORE", ""))
-	if got, want := f.mustRun("output", "-raw", "names"), "a:b+c 100% a:b+c x?y#z;"; got != want {
+	if got, want := f.output("names"), "a:b+c 100% a:b+c x?y#z;"; got != want {
 		t.Errorf("the data sources give %q, want %q", got, want)
 	}
 	f.mustUpdate(with(strings.ReplaceAll(named, "MORE", "max_deliver = 3")), 3)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/penstock/terraform-provider-penstock/internal/api"
 	"github.com/penstock/terraform-provider-penstock/internal/cases"
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
 // What somebody else changes of a kind; kinds that are not here have nothing that is changed in place.
@@ -67,8 +68,8 @@ func TestAccKinds(t *testing.T) {
 				ConfigPlanChecks: planned(address, plancheck.ResourceActionCreate),
 				Check:            remember,
 			})
-			resource.Test(t, resource.TestCase{
-				ProtoV6ProviderFactories: factories, Steps: steps,
+			providertest.Run(t, resource.TestCase{
+				Steps:        steps,
 				CheckDestroy: func(*terraform.State) error { return gone(client, path) },
 			})
 		})
@@ -111,7 +112,7 @@ resource "penstock_role_assignment" "x" {
   role    = "viewer"
   project = penstock_project.p.id
 }`, suffix, api.Text(owner, "email"))
-	resource.Test(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: config},
 		{ResourceName: "penstock_role_assignment.x", ImportState: true, ImportStateKind: resource.ImportBlockWithID},
 	}})

@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/plancheck"
 
 	"github.com/penstock/terraform-provider-penstock/internal/cases"
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
 // The broker's defaults for mirrors, sources, schedules and priority groups cause no drift, and a mirror is promoted in place.
@@ -14,7 +15,7 @@ func TestAccMirrorsAndPromotion(t *testing.T) {
 	t.Parallel()
 	_, suffix := stack(t)
 	const mirror = "penstock_stream.x"
-	resource.Test(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: cases.With(cases.Copying(cases.Mirrored), suffix), ConfigPlanChecks: planned(mirror, plancheck.ResourceActionCreate)},
 		{ResourceName: mirror, ImportState: true, ImportStateVerify: true},
 		{

@@ -72,6 +72,8 @@ func checkStateAndSchema(t *testing.T, release string) {
 	must(t, os.WriteFile(filepath.Join(f.path, "main.tf"), released(t, release, "main.tf"), 0o600))
 	must(t, os.WriteFile(f.stateFile(), released(t, release, "terraform.tfstate.gz"), 0o600))
 	f.env = append(f.env, "PENSTOCK_ENDPOINT="+recordedAPI(t, release).URL, "PENSTOCK_TOKEN=pst_sat_recorded", "PENSTOCK_ORG=", "PENSTOCK_PROJECT=")
+	// This test keeps the TLS between Terraform and the provider that users have.
+	f.env = append(f.env, "TF_DISABLE_PLUGIN_TLS=")
 	f.mustHaveNoChanges()
 
 	var old map[string]any

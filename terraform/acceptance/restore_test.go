@@ -57,7 +57,7 @@ func TestAccNewerRestoreAction(t *testing.T) {
 	f := workIn(t, cases.With(restored, suffix))
 	f.destroyLater()
 	f.mustRun("apply", "-auto-approve", "-no-color")
-	account := strings.TrimSpace(f.mustRun("output", "-raw", "account"))
+	account := f.output("account")
 	at := "/v1/accounts/" + account
 	_, err := client.Do(context.Background(), api.Call{Method: http.MethodPut, Path: at + "/kv/B/entries/k", Body: api.Object{"value": "v"}})
 	must(t, err)

@@ -250,10 +250,9 @@ func TestAccCopyAsTerraformComesBack(t *testing.T) {
 	copied := f.copied()
 
 	taken := f.beside(copiedHCL(t, copied, true))
-	if out := taken.mustRun("plan", "-no-color"); !strings.Contains(out, "to import, 0 to add, 0 to change, 0 to destroy") {
+	if out := taken.mustRun("apply", "-auto-approve", "-no-color"); !strings.Contains(out, "to import, 0 to add, 0 to change, 0 to destroy") {
 		t.Errorf("taking over is no mere import:\n%s", out)
 	}
-	taken.mustRun("apply", "-auto-approve", "-no-color")
 	taken.mustHaveNoChanges()
 
 	other := strings.ToLower(suffix + "x")

@@ -73,6 +73,8 @@ func workIn(t testing.TB, configuration string) *folder {
 		t.Fatal(err)
 	}
 	f := &folder{t: t, path: work, env: append(os.Environ(), "TF_CLI_CONFIG_FILE="+rc, "CHECKPOINT_DISABLE=1", "TF_IN_AUTOMATION=1", "XDG_CACHE_HOME="+filepath.Join(path, "cache"))}
+	// Terraform starts the provider several times for each command, and TLS between the two takes a third of the time.
+	f.env = append(f.env, "TF_DISABLE_PLUGIN_TLS=1")
 	f.write(configuration)
 	return f
 }
@@ -244,6 +246,18 @@ func (f *folder) state() []byte {
 	return content
 }
 
+// output reads a string output from the state file.
+func (f *folder) output(name string) string {
+	f.t.Helper()
+	var state struct {
+		Outputs map[string]struct{ Value string }
+	}
+	if err := json.Unmarshal(f.state(), &state); err != nil || state.Outputs[name].Value == "" {
+		f.t.Fatalf("the state has no output %s: %v", name, err)
+	}
+	return state.Outputs[name].Value
+}
+
 func (f *folder) accountID(client *api.Client, suffix string) string {
 	f.t.Helper()
 	project, err := client.Find(context.Background(), "/v1/orgs/"+os.Getenv("PENSTOCK_ORG")+"/projects", "name", "many-"+suffix)
@@ -280,7 +294,7 @@ func TestAccStalePlanIsRefused(t *testing.T) {
 	f := workIn(t, config("72h"))
 	f.destroyLater()
 	f.mustRun("apply", "-auto-approve", "-no-color")
-	account := strings.TrimSpace(f.mustRun("output", "-raw", "account"))
+	account := f.output("account")
 	f.write(config("48h"))
 	f.mustRun("plan", "-no-color", "-out=saved")
 	must(t, changeOutside(client, "/v1/accounts/"+account+"/streams/S", api.Object{"max_age": "9h"}))
@@ -375,7 +389,7 @@ func TestAccDeletedBucketIsRestoredAndImported(t *testing.T) {
 	f := workIn(t, cases.With(trashed, suffix))
 	f.destroyLater()
 	f.mustRun("apply", "-auto-approve", "-no-color")
-	account := strings.TrimSpace(f.mustRun("output", "-raw", "account"))
+	account := f.output("account")
 	path := "/v1/accounts/" + url.PathEscape(account) + "/kv/B"
 	_, err := client.Do(context.Background(), api.Call{Method: http.MethodPut, Path: path + "/entries/k", Body: api.Object{"value": "v"}})
 	must(t, err)

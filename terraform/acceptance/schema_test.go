@@ -10,6 +10,8 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	"github.com/hashicorp/terraform-plugin-testing/plancheck"
+
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
 // examples returns the documented examples of the kinds, with the account and stream that they refer to.
@@ -44,7 +46,7 @@ resource "penstock_schema" "batch" {
   references = [{ name = "Order", schema = penstock_schema.orders.name, version = penstock_schema.orders.version }]
 }`
 	update := planned(schema, plancheck.ResourceActionUpdate)
-	resource.Test(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: first, Check: resource.TestCheckResourceAttr(bindings, "state", "synced")},
 		{Config: required, PlanOnly: true, ExpectError: regexp.MustCompile(`(?s)incompatible.*currency`)},
 		{Config: forward, ConfigPlanChecks: update, Check: resource.TestCheckResourceAttr(bindings, "bindings.0.version", "2")},

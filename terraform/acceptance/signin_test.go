@@ -14,6 +14,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	"github.com/hashicorp/terraform-plugin-testing/plancheck"
 	"github.com/hashicorp/terraform-plugin-testing/terraform"
+
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
 // Not parallel: the policy holds for the organisation that all tests share.
@@ -27,7 +29,7 @@ func TestAccSignInPolicy(t *testing.T) {
 		}
 		return err
 	}
-	resource.Test(t, resource.TestCase{ProtoV6ProviderFactories: factories, CheckDestroy: lifted, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{CheckDestroy: lifted, Steps: []resource.TestStep{
 		{Config: fmt.Sprintf(policy, "require_sso"), ExpectError: regexp.MustCompile("validation_failed")},
 		{Config: fmt.Sprintf(policy, "require_second_factor"), ConfigPlanChecks: planned(address, plancheck.ResourceActionCreate)},
 		{ResourceName: address, ImportState: true, ImportStateVerify: true},
@@ -88,7 +90,7 @@ func TestAccSSO(t *testing.T) {
 		}
 	}
 	create, update := planned(address, plancheck.ResourceActionCreate), planned(address, plancheck.ResourceActionUpdate)
-	resource.Test(t, resource.TestCase{ProtoV6ProviderFactories: factories, CheckDestroy: stored(nil), Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{CheckDestroy: stored(nil), Steps: []resource.TestStep{
 		{Config: sso(first+"/elsewhere", 1), ExpectError: regexp.MustCompile("validation_failed")},
 		{Config: sso(first+"/.well-known/openid-configuration", 1), ConfigPlanChecks: create, Check: stored(first)},
 		{Config: sso(first, 2), ConfigPlanChecks: update},

@@ -13,19 +13,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hashicorp/terraform-plugin-framework/providerserver"
-	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
 	"github.com/hashicorp/terraform-plugin-testing/terraform"
 
 	"github.com/penstock/terraform-provider-penstock/internal/api"
 	"github.com/penstock/terraform-provider-penstock/internal/catalog"
 	"github.com/penstock/terraform-provider-penstock/internal/engine"
-	"github.com/penstock/terraform-provider-penstock/internal/provider"
 )
-
-var factories = map[string]func() (tfprotov6.ProviderServer, error){
-	"penstock": providerserver.NewProtocol6WithError(provider.New("acceptance")()),
-}
 
 // stack gives a client of the stack beside Terraform, and a suffix for names.
 func stack(t testing.TB) (*api.Client, string) {

@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"runtime"
 	"strings"
+	"sync"
 
 	"github.com/santhosh-tekuri/jsonschema/v6"
 )
@@ -18,8 +19,11 @@ import (
 type Document struct {
 	root       map[string]any
 	operations []*operation
-	compiler   *jsonschema.Compiler
-	compiled   map[string]*jsonschema.Schema
+
+	// Guards compiler and compiled.
+	mu       sync.Mutex
+	compiler *jsonschema.Compiler
+	compiled map[string]*jsonschema.Schema
 }
 
 type operation struct {
@@ -36,8 +40,12 @@ type operation struct {
 
 const documentURL = "openapi.json"
 
-// Load reads the document of this checkout.
-func Load() (*Document, error) {
+// Load returns the document of this checkout. All callers share it and must not change it.
+func Load() (*Document, error) { return readOnce() }
+
+var readOnce = sync.OnceValues(read)
+
+func read() (*Document, error) {
 	_, here, _, _ := runtime.Caller(0)
 	file := filepath.Join(filepath.Dir(here), "..", "..", "..", "control-plane", "src", "main", "openapi", "openapi.json")
 	content, err := os.ReadFile(file)
@@ -169,6 +177,8 @@ func (d *Document) Check(name string, value any) error {
 	if name == "" {
 		return nil
 	}
+	d.mu.Lock()
+	defer d.mu.Unlock()
 	schema, ok := d.compiled[name]
 	if !ok {
 		var err error

@@ -80,11 +80,11 @@ func TestEveryAttributeHasItsAction(t *testing.T) {
 
 func configured(t *testing.T, f fixture) tfprotov6.ProviderServer {
 	t.Helper()
-	server, err := factories["penstock"]()
+	server, err := newServer()
 	if err != nil {
 		t.Fatal(err)
 	}
-	schemas, err := server.GetProviderSchema(context.Background(), &tfprotov6.GetProviderSchemaRequest{})
+	schemas, err := providerSchemas()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -119,7 +119,7 @@ func planned(t *testing.T, server tfprotov6.ProviderServer, k *engine.Kind, a ki
 // plannedAfter is planned with the private state of an earlier apply.
 func plannedAfter(t *testing.T, server tfprotov6.ProviderServer, k *engine.Kind, a kind.Attr, from, to any, private []byte) string {
 	t.Helper()
-	schemas, err := server.GetProviderSchema(context.Background(), &tfprotov6.GetProviderSchemaRequest{})
+	schemas, err := providerSchemas()
 	if err != nil {
 		t.Fatal(err)
 	}

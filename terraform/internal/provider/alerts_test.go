@@ -9,6 +9,8 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	"github.com/hashicorp/terraform-plugin-testing/statecheck"
 	"github.com/hashicorp/terraform-plugin-testing/tfjsonpath"
+
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
 func TestSlackAndPagerDutySecretsAreWriteOnly(t *testing.T) {
@@ -25,7 +27,7 @@ resource "penstock_notification_channel" "pager" {
   url            = "%[1]s/%[2]s"
   routing_key_wo = "%[3]s"
 }`
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(channels, f.URL, "us", "hush-1", 1), Check: noSecretInState},
 		{Config: f.with(channels, f.URL, "eu", "hush-2", 2), Check: noSecretInState},
 	}})
@@ -51,7 +53,7 @@ func TestAWebhookSecretIsStoredOnRequestAndReplacedWithItsKeepers(t *testing.T) 
 	const stored = "url = \"https://example.com/a\"\nstore_in_state = true\n"
 	same, other := statecheck.CompareValue(compare.ValuesSame()), statecheck.CompareValue(compare.ValuesDiffer())
 	secret := tfjsonpath.New("secret")
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: channel(`email = "a@example.com"`), ExpectError: regexp.MustCompile("takes url and no email")},
 		{Config: channel(stored), Check: resource.TestMatchResourceAttr(address, "secret", regexp.MustCompile("^whsec_")),
 			ConfigStateChecks: []statecheck.StateCheck{same.AddStateValue(address, secret)}},

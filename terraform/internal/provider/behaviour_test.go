@@ -10,9 +10,12 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/plancheck"
 
 	"github.com/penstock/terraform-provider-penstock/internal/contract"
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
-const stream = base + `
+const stream = accountBase + ordersStream
+
+const ordersStream = `
 resource "penstock_stream" "s" {
   account  = penstock_account.a.id
   name     = "ORDERS"
@@ -29,7 +32,7 @@ var emptyPlan = resource.ConfigPlanChecks{PreApply: []plancheck.PlanCheck{planch
 
 func TestSameMeaningIsNoChange(t *testing.T) {
 	f := serve(t)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(stream, `max_age = "72h"`+"\nmax_bytes = 1048576\nduplicate_window = \"120s\"")},
 		{Config: f.with(stream, `max_age = "3d"`+"\nmax_bytes = \"1MiB\"\nduplicate_window = \"2m\""), ConfigPlanChecks: emptyPlan},
 		{Config: f.with(stream, `max_age = "259200s"`+"\nmax_bytes = \"1024KiB\"\nduplicate_window = \"2m0s\""), ConfigPlanChecks: emptyPlan},
@@ -38,7 +41,7 @@ func TestSameMeaningIsNoChange(t *testing.T) {
 
 func TestDriftShowsAndIsMended(t *testing.T) {
 	f := serve(t)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(stream, `max_age = "72h"`)},
 		{
 			PreConfig: func() {
@@ -55,7 +58,7 @@ func TestDriftShowsAndIsMended(t *testing.T) {
 
 func TestDeletedOutsideIsMadeAgain(t *testing.T) {
 	f := serve(t)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(stream, "")},
 		{
 			PreConfig:        func() { f.Remove(f.Find("/streams", "ORDERS")) },
@@ -67,7 +70,7 @@ func TestDeletedOutsideIsMadeAgain(t *testing.T) {
 
 func TestLosingChangeIsAPlanError(t *testing.T) {
 	f := serve(t)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(stream, `storage = "file"`)},
 		{Config: f.with(stream, `storage = "memory"`), PlanOnly: true, ExpectError: regexp.MustCompile(`(?s)Refusing to replace penstock_stream.*would\s+start\s+empty`)},
 		{
@@ -79,7 +82,7 @@ func TestLosingChangeIsAPlanError(t *testing.T) {
 
 func TestOneWaySwitchStaysOn(t *testing.T) {
 	f := serve(t)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(stream, `deny_delete = true`)},
 		{Config: f.with(stream, `deny_delete = false`), PlanOnly: true, ExpectError: regexp.MustCompile(`cannot\s+be\s+switched\s+off`)},
 	}})
@@ -87,7 +90,7 @@ func TestOneWaySwitchStaysOn(t *testing.T) {
 
 func TestProtectedObjectIsNotDestroyed(t *testing.T) {
 	f := serve(t)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(stream, `deletion_protection = true`)},
 		{Config: f.with(stream, `deletion_protection = true`), Destroy: true, ExpectError: regexp.MustCompile(`(?s)Refusing to destroy.*second\s+apply`)},
 		{Config: f.with(stream, `deletion_protection = false`)},
@@ -101,9 +104,9 @@ func TestStreamWithMessagesIsNotDestroyed(t *testing.T) {
 		state := f.Body(path)["state"].(map[string]any)
 		state["last_seq"], state["messages"] = "7", "7"
 	}
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(stream, "")},
-		{PreConfig: hold, Config: f.with(base), ExpectError: regexp.MustCompile(`(?s)holds\s+7\s+messages.*force_destroy`)},
+		{PreConfig: hold, Config: f.with(accountBase), ExpectError: regexp.MustCompile(`(?s)holds\s+7\s+messages.*force_destroy`)},
 		{Config: f.with(stream, `force_destroy = true`)},
 	}})
 }
@@ -114,7 +117,7 @@ func TestConcurrentChangeIsReported(t *testing.T) {
 		// Between the plan's reading and the change of the apply.
 		f.Before("PATCH", "/streams/", func() { f.Change(f.Find("/streams", "ORDERS"), map[string]any{"max_age": "5h"}) })
 	}
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(stream, `max_age = "72h"`)},
 		{PreConfig: moved, Config: f.with(stream, `max_age = "48h"`), ExpectError: regexp.MustCompile(`(?s)changed\s+outside\s+Terraform`)},
 		{Config: f.with(stream, `max_age = "48h"`)},
@@ -126,7 +129,7 @@ func TestVersionThatMovedWithoutAChangeIsNoConflict(t *testing.T) {
 	moved := func() {
 		f.Before("PATCH", "/streams/", func() { f.Change(f.Find("/streams", "ORDERS"), map[string]any{}) })
 	}
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(stream, `max_age = "72h"`)},
 		{PreConfig: moved, Config: f.with(stream, `max_age = "48h"`), Check: resource.TestCheckResourceAttr("penstock_stream.s", "max_age", "48h")},
 	}})
@@ -134,7 +137,7 @@ func TestVersionThatMovedWithoutAChangeIsNoConflict(t *testing.T) {
 
 func TestBusyServerIsAskedAgain(t *testing.T) {
 	f := serve(t)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{{
 		PreConfig: func() {
 			f.Inject(contract.Fault{Method: "POST", Path: "/streams", Status: 429, Code: "rate_limited", RetryAfter: "0", Times: 2})
 			f.Inject(contract.Fault{Method: "GET", Path: "/streams/", Status: 503, Code: "unavailable", RetryAfter: "0"})
@@ -156,7 +159,7 @@ func TestBusyServerIsAskedAgain(t *testing.T) {
 func TestErrorShowsCodeTextAndRequestID(t *testing.T) {
 	f := serve(t)
 	f.Inject(contract.Fault{Method: "POST", Path: "/streams", Status: 422, Code: "broker_rejected"})
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(stream, ""), ExpectError: regexp.MustCompile(`(?s)Injected\..*422\s+broker_rejected.*request\s+id:\s+req_`)},
 	}})
 }
@@ -170,7 +173,7 @@ resource "penstock_stream" "again" {
   subjects = ["orders.>"]
   depends_on = [penstock_stream.s]
 }`
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(stream, ""), Check: resource.TestCheckResourceAttrSet("penstock_stream.s", "id")},
 		{Config: f.with("%s", fmt.Sprintf(stream, "")+second), ExpectError: regexp.MustCompile(`(?s)already_exists.*terraform\s+import\s+penstock_stream`)},
 	}})
@@ -178,7 +181,7 @@ resource "penstock_stream" "again" {
 
 func TestKilledApplyFindsItsObjectAgain(t *testing.T) {
 	f := serve(t)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{
 			PreConfig: func() { f.Inject(contract.Fault{Method: "POST", Path: "/streams", Lose: true, Times: 99}) },
 			Config:    f.under("max_retries = 0", fmt.Sprintf(stream, "")), ExpectError: regexp.MustCompile(`got no answer`),
@@ -190,7 +193,7 @@ func TestKilledApplyFindsItsObjectAgain(t *testing.T) {
 
 func TestAnotherOrganisationOrNoRightIsAnError(t *testing.T) {
 	f := serve(t)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(stream, "")},
 		{
 			PreConfig: func() {
@@ -215,7 +218,7 @@ func TestMistakesAreFoundAtPlan(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := serve(t)
-			resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+			providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 				{Config: f.with(stream, each.body), PlanOnly: true, ExpectError: regexp.MustCompile(each.want)},
 			}})
 		})
@@ -227,8 +230,8 @@ func TestImportByReadableID(t *testing.T) {
 	read := func(id string) resource.TestStep {
 		return resource.TestStep{ResourceName: "penstock_stream.s", ImportState: true, ImportStateVerify: true, ImportStateId: id}
 	}
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
-		{Config: f.with(stream, "")},
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
+		{Config: f.with(base+ordersStream, "")},
 		read("acme/prod/orders/ORDERS"),
 		read("prod/orders/ORDERS"),
 		read(contract.OrganizationID + "/prod/orders/ORDERS"),
@@ -249,7 +252,7 @@ func TestConsumerPairsAreCheckedAtPlan(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := serve(t)
-			resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{{
+			providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{{
 				Config: f.with(stream+`
 resource "penstock_consumer" "c" {
   account = penstock_account.a.id
@@ -267,7 +270,7 @@ func TestNestedSettingsOfAStream(t *testing.T) {
 	config := f.with(stream, `num_replicas = 3
   placement = { tags = ["ssd"] }
   sources = [{ name = "OTHER", filter_subject = "a.b", external = { api = "$JS.other.API" }, subject_transforms = [{ src = "a.>", dest = "b.>" }] }]`)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(stream, "")},
 		{Config: config, ConfigPlanChecks: expectAction("penstock_stream.s", plancheck.ResourceActionUpdate)},
 		{Config: config, ConfigPlanChecks: emptyPlan},

@@ -14,6 +14,7 @@ import (
 	"github.com/penstock/terraform-provider-penstock/internal/catalog"
 	"github.com/penstock/terraform-provider-penstock/internal/contract"
 	"github.com/penstock/terraform-provider-penstock/internal/kind"
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
 const (
@@ -34,7 +35,7 @@ func (f fixture) sent(method, part, field string) string {
 func TestScheduledDowngradeIsNoDriftAndDestroyCancels(t *testing.T) {
 	f := serve(t)
 	const address = "penstock_subscription.x"
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(subscription, "gold"), ExpectError: regexp.MustCompile("There is no plan gold")},
 		{Config: f.with(subscription, "pro"), Check: resource.TestCheckResourceAttr(address, "current_plan", "pro")},
 		{Config: f.with(subscription, "developer"), Check: resource.ComposeTestCheckFunc(
@@ -52,7 +53,7 @@ func TestPlanAssignedByStaffSurvivesCreateAndDestroy(t *testing.T) {
 	f := serve(t)
 	f.AssignPlan("unlimited")
 	f.Inject(contract.Fault{Path: "/preview", Status: 404, Code: "not_found", Times: 9})
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{{Config: f.with(subscription, "unlimited")}}})
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{{Config: f.with(subscription, "unlimited")}}})
 	if calls := f.Calls("PUT", "/subscription"); len(calls) != 0 {
 		t.Errorf("the plan was changed: %v", calls)
 	}
@@ -81,7 +82,7 @@ func TestBillingProfileKeepsWhatIsNotConfigured(t *testing.T) {
 	f := serve(t)
 	f.Change(contract.ProfilePath, map[string]any{"city": "Łódź"})
 	const profile = "resource \"penstock_billing_profile\" \"x\" {\n legal_name = \"Acme\"\n country = \"pl\"\n %s\n}"
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(profile, `po_number = "7"`)},
 		{Config: f.with(profile, ""), ConfigPlanChecks: expectAction("penstock_billing_profile.x", plancheck.ResourceActionUpdate)},
 		{ResourceName: "penstock_billing_profile.x", ImportState: true, ImportStateVerify: true, ImportStateVerifyIgnore: []string{"country"}},
@@ -93,7 +94,7 @@ func TestBillingProfileKeepsWhatIsNotConfigured(t *testing.T) {
 
 func TestBudgetAmountIsNeverMisread(t *testing.T) {
 	f := serve(t)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(budget, `250`), ExpectError: regexp.MustCompile("currency code")},
 		{Config: f.with(budget, `"1,000 USD"`), ExpectError: regexp.MustCompile("thousands or decimals")},
 		{Config: f.with(budget, "\"5 USD\"\n thresholds = [0.8]"), ExpectError: regexp.MustCompile("whole percentage")},
@@ -114,7 +115,7 @@ func TestBudgetAmountIsNeverMisread(t *testing.T) {
 
 func TestBillingDataSources(t *testing.T) {
 	f := serve(t)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{{
 		Config: f.with(`
 data "penstock_plans" "x" {}
 data "penstock_limits" "x" {}
@@ -140,7 +141,7 @@ func TestPlanLimitWarnsInThePlanAndIsNotRetriedInTheApply(t *testing.T) {
 	f := serve(t)
 	refusal := contract.Fault{Method: "POST", Path: "/projects", Status: 409, Code: "plan_limit_exceeded"}
 	const project = `resource "penstock_project" "x" { name = %q }`
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{PreConfig: func() { f.Inject(refusal) }, Config: f.with(project, "a"), ExpectError: regexp.MustCompile("409 plan_limit_exceeded")},
 		{Config: f.with(project, "a")},
 		{PreConfig: func() { refusal.Method = "PATCH"; f.Inject(refusal) }, Config: f.with(project, "b"),

@@ -7,6 +7,8 @@ import (
 
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	"github.com/hashicorp/terraform-plugin-testing/plancheck"
+
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
 func limited(storage, rest string) string {
@@ -29,7 +31,7 @@ func TestAboveTheAccountsLimitsIsAPlanError(t *testing.T) {
 	}
 	bucket := "resource \"penstock_kv_bucket\" \"b\" {\n  account = penstock_account.a.id\n  name = \"B\"\n  max_bytes = \"3GiB\"\n}\n"
 	consumer := object("1GiB") + "resource \"penstock_consumer\" \"c\" {\n  account = penstock_account.a.id\n  stream = penstock_stream.s.name\n  name = \"c\"\n  max_ack_pending = 101\n}\n"
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with("%s", limited("1GiB", ""))},
 		{Config: f.with("%s", limited("1GiB", object("1500MiB"))), PlanOnly: true, ExpectError: regexp.MustCompile(`(?s)max_bytes is 1500MiB.*for\s+all\s+its\s+streams`)},
 		{Config: f.with("%s", limited("5GiB", bucket)), PlanOnly: true, ExpectError: regexp.MustCompile(`(?s)max_bytes is 3GiB.*for\s+one\s+stream`)},
@@ -59,7 +61,7 @@ resource "penstock_kv_bucket" "b" {
 }
 `))
 	}
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with("%s", limited("1GiB", ""))},
 		{Config: with("archive_after = \"168h\"\nstorage = \"memory\""), PlanOnly: true, ExpectError: regexp.MustCompile(`needs file storage`)},
 		{Config: with(`archive_after = "168h"`)},
@@ -70,7 +72,7 @@ resource "penstock_kv_bucket" "b" {
 func TestConsumerIsMadeAnewAsChosen(t *testing.T) {
 	f := serve(t)
 	with := func(more string) string {
-		return f.with("%s", base+`
+		return f.with("%s", accountBase+`
 resource "penstock_stream" "s" {
   account = penstock_account.a.id
   name    = "S"
@@ -83,7 +85,7 @@ resource "penstock_consumer" "c" {
 }
 `)
 	}
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: with("max_waiting = 10")},
 		{Config: with("max_waiting = 20"), PlanOnly: true, ExpectError: regexp.MustCompile(`Refusing to replace penstock_consumer`)},
 		{

@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 
 	"github.com/penstock/terraform-provider-penstock/internal/catalog"
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
 // The examples of all kinds are one configuration that refers to itself; it is applied whole, and its plan is empty then.
@@ -26,7 +27,7 @@ func TestExamplesOfAllKindsApplyTogether(t *testing.T) {
 		}
 		all.Write(content)
 	}
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with("%s", all.String())},
 		{Config: f.with("%s", all.String()), ConfigPlanChecks: emptyPlan},
 	}})
@@ -34,7 +35,7 @@ func TestExamplesOfAllKindsApplyTogether(t *testing.T) {
 
 func TestQuickstartApplies(t *testing.T) {
 	f := serve(t)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with("%s", quickstart(t))},
 		{Config: f.with("%s", quickstart(t)), ConfigPlanChecks: emptyPlan},
 	}})

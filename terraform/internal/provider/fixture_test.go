@@ -1,8 +1,10 @@
 package provider_test
 
 import (
+	"context"
 	"fmt"
 	"os"
+	"sync"
 	"testing"
 
 	"github.com/hashicorp/terraform-plugin-framework/providerserver"
@@ -12,10 +14,16 @@ import (
 	"github.com/penstock/terraform-provider-penstock/internal/provider"
 )
 
-// The provider in this process.
-var factories = map[string]func() (tfprotov6.ProviderServer, error){
-	"penstock": providerserver.NewProtocol6WithError(provider.New("test")()),
-}
+var newServer = providerserver.NewProtocol6WithError(provider.New("test")())
+
+// providerSchemas builds the schemas once for all tests that call the provider directly.
+var providerSchemas = sync.OnceValues(func() (*tfprotov6.GetProviderSchemaResponse, error) {
+	server, err := newServer()
+	if err != nil {
+		return nil, err
+	}
+	return server.GetProviderSchema(context.Background(), &tfprotov6.GetProviderSchemaRequest{})
+})
 
 // TestMain keeps what is on the machine out of the tests.
 func TestMain(m *testing.M) {
@@ -56,8 +64,8 @@ func (f fixture) under(line, configuration string) string {
 	return fmt.Sprintf("provider \"penstock\" {\n  endpoint = %q\n  token = %q\n  %s\n}\n", f.URL, contract.Token, line) + configuration
 }
 
-// base makes a project, an account, a group and a user.
-const base = `
+// accountBase makes a project and an account.
+const accountBase = `
 resource "penstock_project" "p" {
   name = "prod"
 }
@@ -65,6 +73,10 @@ resource "penstock_account" "a" {
   project = penstock_project.p.id
   name    = "orders"
 }
+`
+
+// base makes a project, an account, a group and a user.
+const base = accountBase + `
 resource "penstock_signing_key_group" "g" {
   account = penstock_account.a.id
   name    = "services"

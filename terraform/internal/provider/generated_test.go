@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 
 	"github.com/penstock/terraform-provider-penstock/internal/cases"
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
 // The state of these kinds names the other account by id and by key, and so does `plan -generate-config-out`.
@@ -19,10 +20,10 @@ func TestGeneratedConfigurationPlansCleanly(t *testing.T) {
 		}
 		t.Run(each.Name, func(t *testing.T) {
 			f := serve(t)
-			config := f.with("%s", cases.With(cases.Base+each.First, "x"))
+			config := f.with("%s", cases.With(accountBase+each.First, "x"))
 			byID := regexp.MustCompile(`(target|remote)_account = .*`).FindStringSubmatch(config)
 			both := strings.Replace(config, byID[0], byID[0]+"\n"+byID[1]+"_public_key = penstock_account.b.public_key", 1)
-			resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+			providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 				{Config: both, ExpectError: regexp.MustCompile("set only one of")},
 				{Config: config},
 				{Config: both, PlanOnly: true},

@@ -13,47 +13,39 @@ import (
 
 	"github.com/penstock/terraform-provider-penstock/internal/cases"
 	"github.com/penstock/terraform-provider-penstock/internal/kind"
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
 var userKey = cases.UserKey
 
 // Every kind is made, read with an empty plan, changed in place, imported with all its values, and destroyed.
+// The kinds share one configuration, because starting Terraform costs more than planning a resource.
 func TestLifecycle(t *testing.T) {
+	f := serve(t)
+	var first, second stage
+	var listed []resource.TestCheckFunc
 	for _, each := range cases.Kinds {
-		t.Run(each.Name, func(t *testing.T) {
-			f := serve(t)
-			address := "penstock_" + each.Name + ".x"
-			steps := []resource.TestStep{{
-				Config: f.with("%s", cases.With(cases.Base+each.First, "x")),
-				Check:  func(state *terraform.State) error { return mustList(t, f, state, "penstock_"+each.Name, 1) },
-				ConfigPlanChecks: resource.ConfigPlanChecks{
-					PreApply:             []plancheck.PlanCheck{plancheck.ExpectResourceAction(address, plancheck.ResourceActionCreate)},
-					PostApplyPostRefresh: []plancheck.PlanCheck{plancheck.ExpectEmptyPlan()},
-				},
-			}, {
-				ResourceName: address, ImportState: true, ImportStateVerify: true, ImportStateVerifyIgnore: each.Ignore,
-			}}
-			if each.Second != "" {
-				steps = append(steps, resource.TestStep{
-					Config: f.with("%s", cases.With(cases.Base+each.Second, "x")),
-					ConfigPlanChecks: resource.ConfigPlanChecks{
-						PreApply:             []plancheck.PlanCheck{plancheck.ExpectResourceAction(address, plancheck.ResourceActionUpdate)},
-						PostApplyPostRefresh: []plancheck.PlanCheck{plancheck.ExpectEmptyPlan()},
-					},
-				}, resource.TestStep{
-					ResourceName: address, ImportState: true, ImportStateVerify: true, ImportStateVerifyIgnore: each.Ignore,
-				})
-			}
-			resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: steps})
-			if left := f.Count("Project"); left != 0 {
-				t.Errorf("%d projects are left after destroy", left)
-			}
-			for _, call := range f.Calls("POST", "") {
-				if !strings.HasPrefix(call.Header.Get("User-Agent"), "terraform/") {
-					t.Errorf("%s came from %q", call.Path, call.Header.Get("User-Agent"))
-				}
-			}
-		})
+		first.add(each, each.First, plancheck.ResourceActionCreate)
+		if each.Second == "" {
+			second.add(each, each.First, plancheck.ResourceActionNoop)
+		} else {
+			second.add(each, each.Second, plancheck.ResourceActionUpdate)
+		}
+		listed = append(listed, func(state *terraform.State) error { return mustList(t, f, state, addressOf(each), 1) })
+	}
+	create := first.applyStep(f)
+	create.Check = resource.ComposeAggregateTestCheckFunc(listed...)
+	// Some second configurations set values that an import cannot know.
+	importAgain := second.importStep(f)
+	importAgain.ExpectNonEmptyPlan = true
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{create, first.importStep(f), second.applyStep(f), importAgain}})
+	if left := f.Count("Project"); left != 0 {
+		t.Errorf("%d projects are left after destroy", left)
+	}
+	for _, call := range f.Calls("POST", "") {
+		if !strings.HasPrefix(call.Header.Get("User-Agent"), "terraform/") {
+			t.Errorf("%s came from %q", call.Path, call.Header.Get("User-Agent"))
+		}
 	}
 }
 
@@ -67,23 +59,24 @@ resource "penstock_api_token" "x" {
   name            = "deploy"
   scopes          = ["*:read"]
 }`)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{{
 		Config: config,
 		Check: func(state *terraform.State) error {
 			id := state.RootModule().Resources["penstock_api_token.x"].Primary.ID
 			f.Change("/v1/tokens/"+id, map[string]any{"state": "revoked"})
 			defer f.Change("/v1/tokens/"+id, map[string]any{"state": "active"})
-			return mustList(t, f, state, "penstock_api_token", 0)
+			return mustList(t, f, state, "penstock_api_token.x", 0)
 		},
 	}}})
 }
 
-// mustList asks for what is beside the resource "x", and finds it so many times, with its id as identity or in it.
-func mustList(t *testing.T, f fixture, state *terraform.State, of string, want int) error {
+// mustList asks for what is beside a resource, and finds it so many times, with its id as identity or in it.
+func mustList(t *testing.T, f fixture, state *terraform.State, address string, want int) error {
 	t.Helper()
-	attributes := state.RootModule().Resources[of+".x"].Primary.Attributes
+	of, _, _ := strings.Cut(address, ".")
+	attributes := state.RootModule().Resources[address].Primary.Attributes
 	provider := configured(t, f)
-	schemas, err := provider.GetProviderSchema(context.Background(), &tfprotov6.GetProviderSchemaRequest{})
+	schemas, err := providerSchemas()
 	if err != nil {
 		return err
 	}

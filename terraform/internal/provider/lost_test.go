@@ -12,6 +12,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/tfjsonpath"
 
 	"github.com/penstock/terraform-provider-penstock/internal/contract"
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
 // A secret is in the first answer only: where that is lost, another secret is made, and never an empty one handed on.
@@ -42,7 +43,7 @@ resource "penstock_credential" "own" {
 	known := func(address, attribute string) statecheck.StateCheck {
 		return statecheck.ExpectKnownValue(address, tfjsonpath.New(attribute), knownvalue.NotNull())
 	}
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{PreConfig: lose, Config: f.with("%s", config), ConfigStateChecks: []statecheck.StateCheck{
 			known("penstock_api_token.t", "secret"), known("penstock_credential.c", "creds"), known("penstock_credential.own", "jwt"),
 		}},
@@ -62,7 +63,7 @@ ephemeral "penstock_credential" "c" {
 provider "echo" { data = { given = ephemeral.penstock_credential.c.creds != null } }
 resource "echo" "it" {}
 `
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: withEcho, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(base)},
 		{
 			PreConfig:   func() { f.Inject(contract.Fault{Method: "POST", Path: "/actions/issue", Lose: true}) },
@@ -94,29 +95,29 @@ resource "penstock_kv_entry" "e" {
 
 func TestLostAnswerToAnEntryIsNoConflict(t *testing.T) {
 	f := serve(t)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{
 			PreConfig: func() { f.Inject(contract.Fault{Method: "PUT", Path: "/entries/", Lose: true}) },
-			Config:    f.with("%s", base+entry),
+			Config:    f.with("%s", accountBase+entry),
 		},
-		{Config: f.with("%s", base+entry), ConfigPlanChecks: emptyPlan},
+		{Config: f.with("%s", accountBase+entry), ConfigPlanChecks: emptyPlan},
 	}})
 }
 
 func TestKilledApplyFindsItsEntryAgain(t *testing.T) {
 	f := serve(t)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{
 			PreConfig: func() { f.Inject(contract.Fault{Method: "PUT", Path: "/entries/", Lose: true, Times: 99}) },
-			Config:    f.under("max_retries = 0", base+entry), ExpectError: regexp.MustCompile(`got\s+no\s+answer`),
+			Config:    f.under("max_retries = 0", accountBase+entry), ExpectError: regexp.MustCompile(`got\s+no\s+answer`),
 		},
-		{PreConfig: f.Mend, Config: f.with("%s", base+entry), ConfigPlanChecks: expectAction("penstock_kv_entry.e", plancheck.ResourceActionCreate)},
+		{PreConfig: f.Mend, Config: f.with("%s", accountBase+entry), ConfigPlanChecks: expectAction("penstock_kv_entry.e", plancheck.ResourceActionCreate)},
 	}})
 }
 
 func TestEntryOfSomebodyElseIsNotTaken(t *testing.T) {
 	f := serve(t)
-	second := base + entry + `
+	second := accountBase + entry + `
 resource "penstock_kv_entry" "again" {
   account    = penstock_account.a.id
   bucket     = penstock_kv_bucket.b.name
@@ -125,30 +126,30 @@ resource "penstock_kv_entry" "again" {
   depends_on = [penstock_kv_entry.e]
 }
 `
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
-		{Config: f.with("%s", base+entry)},
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
+		{Config: f.with("%s", accountBase+entry)},
 		{Config: f.with("%s", second), ExpectError: regexp.MustCompile(`already_exists`)},
 	}})
 }
 
 func TestChangedEntryIsNotDestroyed(t *testing.T) {
 	f := serve(t)
-	without := base + bucket
+	without := accountBase + bucket
 	moved := func() {
 		f.Before("DELETE", "/entries/", func() { f.Change(f.Find("/entries", "k"), map[string]any{"value": "theirs"}) })
 	}
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
-		{Config: f.with("%s", base+entry)},
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
+		{Config: f.with("%s", accountBase+entry)},
 		{PreConfig: moved, Config: f.with("%s", without), ExpectError: regexp.MustCompile(`(?s)changed\s+outside\s+Terraform`)},
-		{Config: f.with("%s", base+entry)},
+		{Config: f.with("%s", accountBase+entry)},
 	}})
 }
 
 // With a token of another organisation nothing is there; that must not empty the state.
 func TestTokenOfAnotherOrganisationEmptiesNoState(t *testing.T) {
 	f := serve(t)
-	config := f.with(stream, "")
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	config := f.with(base+ordersStream, "")
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: config},
 		{
 			PreConfig:   func() { f.MoveToken("org_01J9ZQ4T7YJ3M5X8R2B6C0D1EG") },
@@ -168,7 +169,7 @@ removed {
 }
 resource "penstock_account" "a" { name = "orders" }
 `)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(base)},
 		{Config: accountAlone},
 		{
@@ -186,7 +187,7 @@ func TestChangeByWhatIsKnownAfterApply(t *testing.T) {
 	config := func(more string) string {
 		return f.with("%s", fmt.Sprintf(stream, more)+"\nresource \"terraform_data\" \"d\" {}\n")
 	}
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(stream, "")},
 		{Config: config("max_age = \"1h\"\n metadata = { owner = terraform_data.d.id }"),
 			ConfigPlanChecks: expectAction("penstock_stream.s", plancheck.ResourceActionUpdate)},
@@ -205,7 +206,7 @@ resource "penstock_account" "a" {
   name     = "orders"
 }
 `
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: config, Check: resource.TestCheckResourceAttrPair("penstock_account.a", "project", "penstock_project.p", "id")},
 		{Config: config, ConfigPlanChecks: emptyPlan},
 	}})
@@ -215,7 +216,7 @@ func TestProviderSettingsAreChecked(t *testing.T) {
 	for line, want := range map[string]string{"max_retries = -1": `Invalid max_retries`, `request_timeout = "0s"`: `Invalid request_timeout`} {
 		t.Run(line, func(t *testing.T) {
 			f := serve(t)
-			resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+			providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 				{Config: f.under(line, base), PlanOnly: true, ExpectError: regexp.MustCompile(want)},
 			}})
 		})
@@ -231,7 +232,7 @@ func TestImportCommandsOfOtherKinds(t *testing.T) {
 		`terraform\s+import\s+penstock_consumer.<name>\s+'acct_\w+/ORDERS/c'`: fmt.Sprintf(stream, "") + twice("penstock_consumer", "c",
 			"\n  account = penstock_account.a.id\n  stream = penstock_stream.s.name\n  name = \"c\"\n"),
 	} {
-		resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+		providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 			{Config: f.with("%s", config), ExpectError: regexp.MustCompile(`(?s)` + want)},
 		}})
 	}

@@ -11,12 +11,13 @@ import (
 	"github.com/penstock/terraform-provider-penstock/internal/catalog"
 	"github.com/penstock/terraform-provider-penstock/internal/engine"
 	"github.com/penstock/terraform-provider-penstock/internal/kind"
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
 func TestMirrorIsPromotedInPlaceAndNotChanged(t *testing.T) {
 	f := serve(t)
 	config := func(lines string) string { return f.with("%s", cases.With(cases.Copying(lines), "x")) }
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: config(cases.Mirrored), Check: f.onServer("streams", "COPY", `"$JS.SHARE.x.API"`, "mirror", "external", "api")},
 		{Config: config(`mirror = { name = "OTHER" }`), PlanOnly: true, ExpectError: regexp.MustCompile(`promote`)},
 		{

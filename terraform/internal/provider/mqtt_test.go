@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/tfjsonpath"
 
 	"github.com/penstock/terraform-provider-penstock/internal/contract"
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
 func TestMqttPasswordAndQueueSettings(t *testing.T) {
@@ -27,10 +28,10 @@ resource "penstock_mqtt_device" "d" {
 resource "penstock_mqtt_settings" "s" {
   account = penstock_account.a.id
   %s
-}`, base, filter, stored, keeper, queue)
+}`, accountBase, filter, stored, keeper, queue)
 	}
 	passwords := statecheck.CompareValue(compare.ValuesDiffer())
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: config("a/#/b", true, "1", ""), ExpectError: regexp.MustCompile("does not fit")},
 		{
 			PreConfig: func() { f.Inject(contract.Fault{Method: "POST", Path: "/mqtt/devices", Lose: true, Times: 2}) },

@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hashicorp/terraform-plugin-go/tfprotov6"
-	"github.com/hashicorp/terraform-plugin-testing/echoprovider"
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
 	"github.com/hashicorp/terraform-plugin-testing/knownvalue"
 	"github.com/hashicorp/terraform-plugin-testing/querycheck"
@@ -19,13 +17,8 @@ import (
 	"github.com/nats-io/nkeys"
 
 	"github.com/penstock/terraform-provider-penstock/internal/contract"
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
-
-// With a provider that shows what ephemeral values were.
-var withEcho = map[string]func() (tfprotov6.ProviderServer, error){
-	"penstock": factories["penstock"],
-	"echo":     echoprovider.NewProviderServer(),
-}
 
 func since(version ...tfversion.TerraformVersionCheck) []tfversion.TerraformVersionCheck {
 	return version
@@ -40,7 +33,7 @@ ephemeral "penstock_credential" "c" {
 provider "echo" { data = ephemeral.penstock_credential.c }
 resource "echo" "it" {}
 `
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: withEcho, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(base)},
 		{Config: f.with("%s", base+lease), ConfigStateChecks: []statecheck.StateCheck{
 			statecheck.ExpectKnownValue("echo.it", tfjsonpath.New("data").AtMapKey("creds"), knownvalue.StringRegexp(regexp.MustCompile(`BEGIN USER NKEY SEED`))),
@@ -70,7 +63,7 @@ resource "echo" "it" {}
 	given := func(yes bool) []statecheck.StateCheck {
 		return []statecheck.StateCheck{statecheck.ExpectKnownValue("echo.it", tfjsonpath.New("data").AtMapKey("given"), knownvalue.Bool(yes))}
 	}
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: withEcho, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(base)},
 		{Config: detached(1), ConfigStateChecks: given(true)},
 		{Config: detached(1)},
@@ -93,7 +86,7 @@ ephemeral "penstock_nkey" "k" {}
 provider "echo" { data = { token = ephemeral.penstock_api_token.t.secret, key = ephemeral.penstock_nkey.k.public_key } }
 resource "echo" "it" {}
 `
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: withEcho, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with("%s", config), ConfigStateChecks: []statecheck.StateCheck{
 			statecheck.ExpectKnownValue("echo.it", tfjsonpath.New("data").AtMapKey("token"), knownvalue.StringRegexp(regexp.MustCompile(`^pst_`))),
 			statecheck.ExpectKnownValue("echo.it", tfjsonpath.New("data").AtMapKey("key"), knownvalue.StringRegexp(regexp.MustCompile(`^U`))),
@@ -107,7 +100,7 @@ resource "echo" "it" {}
 func TestFunctions(t *testing.T) {
 	f := serve(t)
 	creds := "-----BEGIN NATS USER JWT-----\\neyJx\\n------END NATS USER JWT------\\n-----BEGIN USER NKEY SEED-----\\n" + seedOf(t) + "\\n------END USER NKEY SEED------\\n"
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{{
 		Config: f.with("%s", `
 output "seconds" { value = provider::penstock::duration_seconds("3d") }
 output "covers" { value = provider::penstock::subject_matches("orders.*.new", "orders.eu.new") }
@@ -129,8 +122,8 @@ output "who" { value = provider::penstock::nkey_type(provider::penstock::parse_c
 
 func TestDataSources(t *testing.T) {
 	f := serve(t)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{{
-		Config: f.with("%s", fmt.Sprintf(stream, "")+`
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{{
+		Config: f.with("%s", fmt.Sprintf(base+ordersStream, "")+`
 resource "penstock_consumer" "c" {
   account = penstock_account.a.id
   stream  = penstock_stream.s.name
@@ -199,9 +192,9 @@ data "penstock_permission_check" "may" { permission = "streams:write" }
 
 func TestActionsRunWithTheirResource(t *testing.T) {
 	f := serve(t)
-	resource.UnitTest(t, resource.TestCase{
-		ProtoV6ProviderFactories: factories, TerraformVersionChecks: since(tfversion.SkipBelow(tfversion.Version1_14_0)),
-		Steps: []resource.TestStep{{Config: f.with("%s", base+`
+	providertest.Run(t, resource.TestCase{
+		TerraformVersionChecks: since(tfversion.SkipBelow(tfversion.Version1_14_0)),
+		Steps: []resource.TestStep{{Config: f.with("%s", accountBase+`
 action "penstock_purge_stream" "p" {
   config {
     account = penstock_account.a.id
@@ -230,9 +223,9 @@ resource "penstock_stream" "s" {
 func TestActionsOnConsumersAndKeys(t *testing.T) {
 	f := serve(t)
 	consumer := "\n    account = penstock_account.a.id\n    stream = \"ORDERS\"\n    consumer = \"c\"\n"
-	resource.UnitTest(t, resource.TestCase{
-		ProtoV6ProviderFactories: factories, TerraformVersionChecks: since(tfversion.SkipBelow(tfversion.Version1_14_0)),
-		Steps: []resource.TestStep{{Config: f.with("%s", fmt.Sprintf(stream, "")+`
+	providertest.Run(t, resource.TestCase{
+		TerraformVersionChecks: since(tfversion.SkipBelow(tfversion.Version1_14_0)),
+		Steps: []resource.TestStep{{Config: f.with("%s", fmt.Sprintf(base+ordersStream, "")+`
 action "penstock_pause_consumer" "a" {
   config {`+consumer+`    until = "2030-01-01T00:00:00Z"
   }
@@ -296,24 +289,24 @@ func TestMistakesInActionsAreFoundAtPlan(t *testing.T) {
   }
 }`: `public\s+user\s+nkey`,
 	} {
-		resource.UnitTest(t, resource.TestCase{
-			ProtoV6ProviderFactories: factories, TerraformVersionChecks: since(tfversion.SkipBelow(tfversion.Version1_14_0)),
-			Steps: []resource.TestStep{{Config: f.with("%s", config), PlanOnly: true, ExpectError: regexp.MustCompile(want)}},
+		providertest.Run(t, resource.TestCase{
+			TerraformVersionChecks: since(tfversion.SkipBelow(tfversion.Version1_14_0)),
+			Steps:                  []resource.TestStep{{Config: f.with("%s", config), PlanOnly: true, ExpectError: regexp.MustCompile(want)}},
 		})
 	}
 }
 
 func TestQueryListsEveryObject(t *testing.T) {
 	f := serve(t)
-	three := base + `
+	three := accountBase + `
 resource "penstock_stream" "s" {
   count   = 3
   account = penstock_account.a.id
   name    = "S${count.index}"
 }
 `
-	resource.UnitTest(t, resource.TestCase{
-		ProtoV6ProviderFactories: factories, TerraformVersionChecks: since(tfversion.SkipBelow(tfversion.Version1_14_0)),
+	providertest.Run(t, resource.TestCase{
+		TerraformVersionChecks: since(tfversion.SkipBelow(tfversion.Version1_14_0)),
 		Steps: []resource.TestStep{
 			{Config: f.with("%s", three)},
 			{
@@ -355,7 +348,7 @@ resource "penstock_kv_entry" "e" {
   value_wo_version = 1
 }
 `
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{{
 		Config: f.with("%s", config),
 		Check: func(state *terraform.State) error {
 			content := state.String()

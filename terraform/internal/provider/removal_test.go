@@ -12,6 +12,7 @@ import (
 
 	"github.com/penstock/terraform-provider-penstock/internal/catalog"
 	"github.com/penstock/terraform-provider-penstock/internal/kind"
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
 // configuredBefore is the private state of an object whose last applied configuration set an attribute with all its members.
@@ -80,7 +81,7 @@ func (f fixture) onServer(collection, name, want string, path ...string) resourc
 	}
 }
 
-const scoped = base + `
+const scoped = accountBase + `
 resource "penstock_signing_key_group" "x" {
   account = penstock_account.a.id
   name    = "scoped"
@@ -96,7 +97,7 @@ func TestDeletedPermissionIsRevoked(t *testing.T) {
 	byHand := func() {
 		f.Change(f.Find("/signing-key-groups", "scoped"), map[string]any{"template": map[string]any{"subscriptions": 7}})
 	}
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(scoped, `scope = { publish = { allow = ["a"] }, responses = { max = 1, ttl = "1m" }, bearer = true }`)},
 		{
 			PreConfig: byHand,
@@ -125,7 +126,7 @@ resource "penstock_user" "x" {
 		want := fmt.Sprintf(`{"api_calls":-1,"bytes":%d,"connects":-1,"messages":%d}`, bytes, messages)
 		return resource.ComposeTestCheckFunc(f.onServer("/accounts", "limited", want, "rate_limits"), f.onServer("/users", "limited", want, "rate_limits"))
 	}
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(limited, `rate_limits = { messages = 100, bytes = "1KiB" }`), Check: has(100, 1024)},
 		{Config: f.with(limited, `rate_limits = { messages = 100 }`), Check: has(100, -1)},
 		{Config: f.with(limited, ""), Check: has(-1, -1)},
@@ -134,7 +135,7 @@ resource "penstock_user" "x" {
 
 func TestSettingFollowsTheServerAgainOnceTakenBack(t *testing.T) {
 	f := serve(t)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(stream, "max_age = \"7d\"\ndeletion_protection = true\nnum_replicas = 3")},
 		{Config: f.with(stream, "lifecycle { ignore_changes = all }"), ConfigPlanChecks: emptyPlan},
 		{Config: f.with(stream, "lifecycle { ignore_changes = [max_age, deletion_protection, num_replicas] }"), ConfigPlanChecks: emptyPlan},
@@ -147,7 +148,7 @@ func TestSettingFollowsTheServerAgainOnceTakenBack(t *testing.T) {
 	}})
 }
 
-const consumer = base + `
+const consumer = accountBase + `
 resource "penstock_stream" "s" {
   account = penstock_account.a.id
   name    = "S"
@@ -165,7 +166,7 @@ func TestInactiveThresholdStays(t *testing.T) {
 	durable := func(name any) func() {
 		return func() { f.Body(f.Find("/consumers", "c"))["durable_name"] = name }
 	}
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(consumer, `inactive_threshold = "1h"`)},
 		{PreConfig: durable(nil), Config: f.with(consumer, ""), ConfigPlanChecks: emptyPlan},
 		{PreConfig: durable("c"), Config: f.with(consumer, ""), Check: f.onServer("/consumers", "c", "null", "inactive_threshold")},
@@ -178,7 +179,7 @@ func TestFiltersChangeInPlace(t *testing.T) {
 		return resource.TestStep{Config: f.with(consumer, line), ConfigPlanChecks: expectAction("penstock_consumer.c", plancheck.ResourceActionUpdate),
 			Check: resource.ComposeTestCheckFunc(f.onServer("/consumers", "c", one, "filter_subject"), f.onServer("/consumers", "c", many, "filter_subjects"))}
 	}
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(consumer, `filter_subject = "t.a"`)},
 		step(`filter_subjects = ["t.a", "t.b"]`, "null", `["t.a","t.b"]`),
 		step(`filter_subject = "t.b"`, `"t.b"`, "null"),

@@ -11,6 +11,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-testing/terraform"
 
 	"github.com/penstock/terraform-provider-penstock/internal/contract"
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
 const sso = `resource "penstock_sso" "x" {
@@ -35,7 +36,7 @@ func TestSSOSendsItsSecretOnlyWithChangesAndIgnoresSpelling(t *testing.T) {
 	removed := func() {
 		f.Change(contract.SSOPath, map[string]any{"configured": false})
 	}
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(sso, " "+issuer+"/.well-known/openid-configuration", "a", "hush-1", 1),
 			Check: resource.ComposeTestCheckFunc(noSecretInState, resource.TestCheckResourceAttrSet("penstock_sso.x", "redirect_uri"))},
 		{Config: f.with(sso, issuer, "a", "hush-2", 1), ConfigPlanChecks: emptyPlan},
@@ -56,7 +57,7 @@ func TestSSOSendsItsSecretOnlyWithChangesAndIgnoresSpelling(t *testing.T) {
 func TestSSOLiftsTheDomainWhenItsLineIsDeleted(t *testing.T) {
 	f := serve(t)
 	const issuer = "https://accounts.example.com"
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(strings.Replace(sso, "}", "required_domain = \"example.com\"\n}", 1), issuer, "a", "hush", 1)},
 		{Config: f.with(sso, issuer, "a", "hush", 1)},
 	}})
@@ -68,7 +69,7 @@ func TestSSOLiftsTheDomainWhenItsLineIsDeleted(t *testing.T) {
 func TestSSODoesNotOverwriteAnotherIssuer(t *testing.T) {
 	f := serve(t)
 	f.Change(contract.SSOPath, map[string]any{"configured": true, "issuer": "https://old.example.com", "client_id": "a"})
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(sso, "https://new.example.com", "a", "hush", 1), ExpectError: regexp.MustCompile("terraform import penstock_sso")},
 	}})
 }
@@ -78,7 +79,7 @@ func TestSignInPolicyKeepsWhatIsNotConfiguredAndDestroyLiftsBoth(t *testing.T) {
 	f.Change(contract.SignInPolicyPath, map[string]any{"require_second_factor": true})
 	const policy = sso + "resource \"penstock_sign_in_policy\" \"x\" {\n depends_on = [penstock_sso.x]\n %s\n}"
 	config := func(line string) string { return f.with(policy, "https://login.example.com", "a", "hush", 1, line) }
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: config("require_sso = true")},
 		{Config: config("")},
 	}})

@@ -10,6 +10,7 @@ import (
 	"github.com/penstock/terraform-provider-penstock/internal/catalog"
 	"github.com/penstock/terraform-provider-penstock/internal/engine"
 	"github.com/penstock/terraform-provider-penstock/internal/kind"
+	"github.com/penstock/terraform-provider-penstock/internal/providertest"
 )
 
 // An unknown value forces a replacement exactly where a changed one does. Where a changed one is refused, the apply decides.
@@ -63,7 +64,7 @@ resource "penstock_credential" "c" {
 
 func TestReplacedUserGetsANewCredential(t *testing.T) {
 	f := serve(t)
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: f.with(credential, "")},
 		{
 			Taint: []string{"penstock_user.u"}, Config: f.with(credential, ""),
@@ -82,7 +83,7 @@ func TestNullAndEmptyMeanTheSame(t *testing.T) {
   metadata  = %s
 }`, metadata)
 	}
-	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: config("keepers = {}\ntimeouts = {}", `{ a = "1", b = null }`)},
 		{Config: config("", `{ a = null, b = "2" }`), Check: f.onServer("/streams", "S", `{"_nats.ver":"2.15.3","b":"2"}`, "metadata")},
 	}})

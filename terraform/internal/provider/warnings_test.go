@@ -20,7 +20,7 @@ import (
 func warnings(t *testing.T, f fixture, k *engine.Kind, state, config kind.Values, private []byte) string {
 	t.Helper()
 	server := configured(t, f)
-	schemas, err := server.GetProviderSchema(context.Background(), &tfprotov6.GetProviderSchemaRequest{})
+	schemas, err := providerSchemas()
 	if err != nil {
 		t.Fatal(err)
 	}
