@@ -58,10 +58,10 @@ provider_gates() {
   (cd "$ROOT/terraform" && "$GO" vet ./... && "$TOOL_BIN/staticcheck" ./...)
 }
 
-# $1: the Terraform to test with; default the newest.
+# $1: the Terraform to test with; default the newest. provider_gates runs vet.
 provider_unit() {
   install_terraform
-  (cd "$ROOT/terraform" && TF_ACC= TF_ACC_TERRAFORM_PATH=${1:-$TERRAFORM} "$GO" test -count=1 -timeout 30m ./...)
+  (cd "$ROOT/terraform" && TF_ACC= TF_ACC_TERRAFORM_PATH=${1:-$TERRAFORM} "$GO" test -vet=off -count=1 -timeout 30m ./...)
 }
 
 # The provider's pages have to be those of its schemas.
@@ -129,7 +129,7 @@ on_a_stack() {
 # The provider with a real Terraform against the stack of PENSTOCK_ENDPOINT. $1: the Terraform; the rest goes to go test.
 acceptance() {
   local terraform=$1; shift
-  (cd "$ROOT/terraform" && TF_ACC=1 TF_ACC_TERRAFORM_PATH=$terraform "$GO" test -count=1 -timeout 60m -parallel 4 "$@" ./acceptance/...)
+  (cd "$ROOT/terraform" && TF_ACC=1 TF_ACC_TERRAFORM_PATH=$terraform "$GO" test -vet=off -count=1 -timeout 60m -parallel 4 "$@" ./acceptance/...)
 }
 
 # They wait for processes most of the time: two classes at a time.
