@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -119,6 +120,27 @@ class KeycloakTest extends ApiTest {
         browser.restore(before);
 
         assertThat(browser.open("/v1/me").status()).isEqualTo(200);
+    }
+
+    @Test
+    void cookieOfAnEndedSessionDoesNotStopASignIn() throws Exception {
+        String email = registered("stale");
+        Browser browser = new Browser(origin);
+        Browser.Page first = browser.submit(browser.open("/auth/login?redirect=/v1/me"), email, PASSWORD);
+        Map<String, String> stale = new HashMap<>(browser.cookies());
+        browser.post("/auth/logout", first.json().path("csrf_token").asText());
+
+        browser.restore(stale);
+        Browser.Page form = browser.open("/auth/login?redirect=/v1/me");
+        assertThat(form.status()).isEqualTo(200);
+
+        stale.putAll(browser.cookies());
+        browser.restore(stale);
+        assertThat(browser.submit(form, email, PASSWORD)
+                        .json()
+                        .at("/user/email")
+                        .asText())
+                .isEqualTo(email);
     }
 
     @Test
