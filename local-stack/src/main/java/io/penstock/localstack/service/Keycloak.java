@@ -48,6 +48,8 @@ public final class Keycloak implements Service {
                         "--http-management-port=" + stack.ports().keycloakHealth(),
                         "--hostname=" + stack.keycloakUrl(),
                         "--cache=local",
+                        // Creates each index without checking its table's size, which is slow on a first start.
+                        "--spi-connections-liquibase--quarkus--index-creation-threshold=0",
                         "--db-url=jdbc:postgresql://127.0.0.1:" + stack.ports().postgres() + "/keycloak",
                         "--db-username=keycloak"),
                 installed,
