@@ -22,7 +22,7 @@ export default defineConfig({
   timeout: 400_000,
   expect: { timeout: 60_000 },
   reporter: [[fileURLToPath(new URL('support/node-logs.ts', import.meta.url))], ['list']],
-  use: { ...browser, actionTimeout: 60_000, trace, screenshot: 'only-on-failure', viewport: { width: 1440, height: 900 } },
+  use: { ...browser, actionTimeout: 60_000, navigationTimeout: 120_000, trace, screenshot: 'only-on-failure', viewport: { width: 1440, height: 900 } },
   projects: [
     // Without a GPU, each open page that animates a flow keeps drawing on the processor.
     { name: 'journeys', testMatch: /.*\.spec\.ts/, use: { reducedMotion: 'reduce' } },

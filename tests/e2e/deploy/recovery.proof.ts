@@ -3,7 +3,7 @@ import { expect, test } from '@playwright/test';
 import { store } from '../support/nats.ts';
 import { signIn } from '../support/person.ts';
 import { addresses, region } from '../support/stack.ts';
-import { type Tenant, tenant } from '../support/tenants.ts';
+import { apiTenant, type Tenant } from '../support/tenants.ts';
 import { contents } from './backup/contents.ts';
 import { BackedUpStack } from './backup/stack.ts';
 
@@ -22,8 +22,7 @@ const untilStored = (stream: string, messages: number) =>
 test.beforeAll(async ({ browser }) => {
   stack = new BackedUpStack();
   stack.start('--regions', '2', '--nodes', '1');
-  owner = await tenant(browser, 'owner');
-  await owner.page.goto('about:blank');
+  owner = await apiTenant(browser, 'owner');
   await owner.call('PATCH', path(), { regions: ['east', 'west'] });
   await until('', { sync: { state: 'synced' }, pending_regions: [] });
   await owner.call('POST', path('/streams'), { name: 'ORDERS', subjects: ['orders'] });

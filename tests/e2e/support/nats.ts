@@ -45,7 +45,7 @@ export async function client(language: Language, url: string, creds: string, pre
   const programs: Record<Language, [string, string[], string]> = {
     java: [
       process.env.JAVA_HOME ? join(process.env.JAVA_HOME, 'bin', 'java') : 'java',
-      ['-cp', readFileSync(join(root, 'local-stack', 'target', 'test.classpath'), 'utf8').trim(), join(clients, 'Client.java')],
+      ['-XX:TieredStopAtLevel=1', '-cp', readFileSync(join(root, 'local-stack', 'target', 'test.classpath'), 'utf8').trim(), join(clients, 'Client.java')],
       clients,
     ],
     javascript: [process.execPath, [join(clients, 'client.mjs')], clients],

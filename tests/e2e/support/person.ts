@@ -8,6 +8,11 @@ export interface Person {
   organisation: string;
 }
 
+interface Bootstrap {
+  state: string;
+  account_id: string;
+}
+
 export function person(name: string): Person {
   const unique = `${Date.now().toString(36)}${Math.floor(Math.random() * 1e6).toString(36)}`;
   return { email: `${name}-${unique}@example.com`, password: `correct horse ${unique}`, organisation: `${name} ${unique}` };
@@ -30,6 +35,24 @@ export async function signUp(page: Page, who: Person, way: 'code' | 'link'): Pro
     await page.getByRole('button', { name: 'Confirm my address' }).click();
   }
   return landedIn(page);
+}
+
+/** Signs up and in with the page's cookies, without loading the console. Returns the account's id. */
+export async function signUpByApi({ request }: Page, who: Person): Promise<string> {
+  const { api, console: origin } = addresses();
+  const post = async <T>(path: string, data: object): Promise<T> => {
+    const answer = await request.post(`${api}${path}`, { data, headers: { Origin: origin } });
+    await expect(answer).toBeOK();
+    return (await answer.json()) as T;
+  };
+  const { signup_id: id } = await post<{ signup_id: string }>('/signup', { email: who.email, organization_name: who.organisation });
+  const code = await codeTo(who.email);
+  const { login_url: login } = await post<{ login_url: string }>(`/signup/${id}/verify`, { code, password: who.password, sign_in: true });
+  await expect(await request.get(new URL(login, origin).href)).toBeOK();
+  const bootstrap = async (): Promise<Bootstrap | undefined> =>
+    ((await (await request.get(`${api}/me`)).json()) as { onboarding: { bootstrap?: Bootstrap } }).onboarding.bootstrap;
+  await expect.poll(bootstrap, { timeout: 90_000 }).toMatchObject({ state: 'ready' });
+  return (await bootstrap())?.account_id ?? '';
 }
 
 /** Fills in the identity provider's page, which the console leads to. */

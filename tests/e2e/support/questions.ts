@@ -3,7 +3,7 @@ import { headers } from '@nats-io/transport-node';
 import type { Page } from '@playwright/test';
 import { seriousFindings } from './axe.ts';
 import { countClicks } from './clicks.ts';
-import { expect, type Tenant, tenant, test as base } from './tenants.ts';
+import { apiTenant, expect, type Tenant, test as base } from './tenants.ts';
 
 const MAX_CLICKS = 5;
 export const ORDER_COUNT = 5000;
@@ -42,7 +42,7 @@ async function stock(shop: Tenant): Promise<void> {
 export const test = base.extend<object, { shop: Tenant }>({
   shop: [
     async ({ browser }, use) => {
-      const shop = await tenant(browser, 'shop');
+      const shop = await apiTenant(browser, 'shop');
       await stock(shop);
       await use(shop);
       await shop.context.close();

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { connect, credsAuthenticator, type NatsConnection } from '@nats-io/transport-node';
 import { type APIResponse, type Browser, type BrowserContext, expect, type Page, test as base } from '@playwright/test';
 import { nats, type Outcome, store } from './nats.ts';
-import { person, type Person, signUp } from './person.ts';
+import { person, type Person, signUp, signUpByApi } from './person.ts';
 import { addresses } from './stack.ts';
 
 /** Somebody signed in, with the account the sign-up made and a credential for the broker. */
@@ -71,12 +71,22 @@ async function read<T>(answer: APIResponse): Promise<T> {
   return JSON.parse(text) as T;
 }
 
-export async function tenant(browser: Browser, name: string): Promise<Tenant> {
+/** A tenant who signed up in the console and has the account open there. */
+export function tenant(browser: Browser, name: string): Promise<Tenant> {
+  return newTenant(browser, name, (page, who) => signUp(page, who, 'code'));
+}
+
+/** A tenant who signed up through the API, which is cheaper. The page is signed in and blank. */
+export function apiTenant(browser: Browser, name: string): Promise<Tenant> {
+  return newTenant(browser, name, signUpByApi);
+}
+
+async function newTenant(browser: Browser, name: string, register: (page: Page, who: Person) => Promise<string>): Promise<Tenant> {
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
   context.setDefaultTimeout(60_000);
   const page = await context.newPage();
   const who = person(name);
-  const account = await signUp(page, who, 'code');
+  const account = await register(page, who);
   const me = await read<{ csrf_token: string }>(await page.request.get(`${addresses().api}/me`));
   const file = join(mkdtempSync(join(tmpdir(), 'penstock-tenant-')), `${name}.creds`);
   const made = new Tenant(who, context, page, account, me.csrf_token, file);
@@ -107,10 +117,19 @@ interface Tenants {
 }
 
 // Made once for all files, when the first test asks.
-export const test = base.extend<object, Tenants>({
+export const test = base.extend<{ blankPages: undefined }, Tenants>({
+  // An open console page would keep polling and drawing during later tests. A failed test keeps its pages for the screenshots.
+  blankPages: [
+    async ({ browser }, use, info) => {
+      await use(undefined);
+      if (info.status !== 'passed') return;
+      for (const page of browser.contexts().flatMap((context) => context.pages())) await page.goto('about:blank');
+    },
+    { auto: true },
+  ],
   owner: [
     async ({ browser }, use) => {
-      const made = await tenant(browser, 'owner');
+      const made = await apiTenant(browser, 'owner');
       await use(made);
       await made.context.close();
     },
@@ -118,7 +137,7 @@ export const test = base.extend<object, Tenants>({
   ],
   guest: [
     async ({ browser }, use) => {
-      const made = await tenant(browser, 'guest');
+      const made = await apiTenant(browser, 'guest');
       await use(made);
       await made.context.close();
     },
@@ -126,7 +145,7 @@ export const test = base.extend<object, Tenants>({
   ],
   stranger: [
     async ({ browser }, use) => {
-      const made = await tenant(browser, 'stranger');
+      const made = await apiTenant(browser, 'stranger');
       await use(made);
       await made.context.close();
     },

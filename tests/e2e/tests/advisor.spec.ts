@@ -11,7 +11,7 @@ import { seriousFindings } from '../support/axe.ts';
 import { mailTo } from '../support/mail.ts';
 import { provoke, safely } from '../support/risks.ts';
 import { addresses } from '../support/stack.ts';
-import { confirmByName, type Tenant, tenant } from '../support/tenants.ts';
+import { apiTenant, confirmByName, type Tenant } from '../support/tenants.ts';
 
 let who: Tenant;
 let page: Page;
@@ -55,7 +55,7 @@ async function storeSecret(what: string): Promise<string> {
 
 test.beforeAll(async ({ browser }) => {
   test.setTimeout(300_000);
-  who = await tenant(browser, 'advised');
+  who = await apiTenant(browser, 'advised');
   page = who.page;
   const { project_id: project } = await who.call<{ project_id: string }>('GET', account(''));
   await who.call('PATCH', `/projects/${project}`, { environment: 'production', min_replicas: 1 });

@@ -13,7 +13,7 @@ import {
 import { expectAsDocumented } from '../support/contract.ts';
 import { mailTo } from '../support/mail.ts';
 import { addresses, node, up } from '../support/stack.ts';
-import { type Tenant, tenant } from '../support/tenants.ts';
+import { apiTenant, type Tenant } from '../support/tenants.ts';
 import { MESSAGE_BYTES, nodeAddresses, publish, subscribe } from '../support/traffic.ts';
 
 test.describe.configure({ mode: 'serial' });
@@ -92,10 +92,15 @@ test.beforeAll(async ({ browser }) => {
   // An invoice of this day is 8 to 12 days overdue when the month is closed, whatever the month's length.
   clock('--to', new Date(month.getTime() + 8.3 * 86_400_000).toISOString());
   addPlan('metered', METERED_PLAN);
-  payer = await tenant(browser, 'payer');
+  payer = await apiTenant(browser, 'payer');
   staff = await staffPage(browser);
   const me = await payer.call<{ organizations: { id: string }[] }>('GET', '/me');
   org = me.organizations[0]?.id ?? '';
+});
+
+// Open console pages keep polling.
+test.beforeEach(async () => {
+  for (const page of [payer.page, staff]) await page.goto('about:blank');
 });
 
 test.afterAll(async () => {
@@ -136,6 +141,7 @@ test('an upgrade to a plan that the operator has just added is charged pro rata'
 });
 
 test('egress through three nodes is billed as delivered, and the console is free', async () => {
+  await payer.goto('');
   const nodes = nodeAddresses();
   await payer.call('POST', `/accounts/${payer.account}/streams`, { name: 'KEPT', subjects: ['kept'], num_replicas: 3 });
   const begun = Date.now();
@@ -174,7 +180,7 @@ test('with a node and billing killed, no more is billed than was delivered, and 
 
     await expect(get('/invoices')).rejects.toThrow(/unavailable/);
     await payer.call('POST', `/accounts/${payer.account}/streams/KEPT/consumers`, { name: 'meanwhile' });
-    const newcomer = await tenant(browser, 'newcomer');
+    const newcomer = await apiTenant(browser, 'newcomer');
     await newcomer.must('pub', 'hello', 'billing is down');
     await newcomer.context.close();
     up();

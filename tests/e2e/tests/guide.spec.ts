@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from '@playwright/test';
 import { addresses, root } from '../support/stack.ts';
-import { type Tenant, tenant } from '../support/tenants.ts';
+import { apiTenant, type Tenant } from '../support/tenants.ts';
 
 test.describe.configure({ mode: 'serial' });
 
@@ -60,7 +60,7 @@ async function oldServer(): Promise<string> {
 }
 
 test.beforeAll(async ({ browser }) => {
-  reader = await tenant(browser, 'reader');
+  reader = await apiTenant(browser, 'reader');
   const { organization_id } = await reader.call<{ organization_id: string }>('GET', `/accounts/${reader.account}`);
   const { secret } = await reader.call<{ secret: string }>('POST', '/me/tokens', {
     name: 'guide',

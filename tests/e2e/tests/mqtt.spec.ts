@@ -3,7 +3,7 @@ import { promisify } from 'node:util';
 import { seriousFindings } from '../support/axe.ts';
 import { store } from '../support/nats.ts';
 import { addresses } from '../support/stack.ts';
-import { confirmByName, expect, tenant, test } from '../support/tenants.ts';
+import { apiTenant, confirmByName, expect, test } from '../support/tenants.ts';
 
 /** Returns what a command line printed, also when it failed. */
 async function shell(line: string): Promise<string> {
@@ -13,7 +13,7 @@ async function shell(line: string): Promise<string> {
 test('a device made in the console publishes, gets a command sent while it was offline, and is locked out', async ({
   browser,
 }) => {
-  const owner = await tenant(browser, 'plant');
+  const owner = await apiTenant(browser, 'plant');
   const streams = `/accounts/${owner.account}/streams`;
   await owner.call('POST', streams, { name: 'DEVICES', subjects: ['devices.>'] });
   const page = await owner.goto('/mqtt');

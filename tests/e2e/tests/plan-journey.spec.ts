@@ -1,11 +1,11 @@
 import { expect, test } from '@playwright/test';
 import { addresses } from '../support/stack.ts';
-import { confirmByName, tenant } from '../support/tenants.ts';
+import { apiTenant, confirmByName } from '../support/tenants.ts';
 
 test('a tenant meets a Free limit, upgrades, uses the room, cancels and closes the organisation', async ({
   browser,
 }) => {
-  const owner = await tenant(browser, 'leaver');
+  const owner = await apiTenant(browser, 'leaver');
   const { page } = owner;
   const { organization_id: org } = await owner.call<{ organization_id: string }>('GET', `/accounts/${owner.account}`);
   const open = (path: string) => page.goto(`${addresses().console}/orgs/${org}${path}`);

@@ -1,6 +1,6 @@
 import { expect, test } from '@playwright/test';
 import { node, up } from '../support/stack.ts';
-import { type Tenant, tenant } from '../support/tenants.ts';
+import { apiTenant, type Tenant } from '../support/tenants.ts';
 
 test.describe.configure({ mode: 'serial' });
 
@@ -17,7 +17,7 @@ async function info(stream: string): Promise<Info> {
 }
 
 test.beforeAll(async ({ browser }) => {
-  newcomer = await tenant(browser, 'newcomer');
+  newcomer = await apiTenant(browser, 'newcomer');
 });
 
 test.afterAll(async () => {

@@ -4,8 +4,7 @@ import { confirmByName, expect, listen, test } from '../support/tenants.ts';
 test.describe.configure({ mode: 'serial' });
 
 test('share a subject with a second tenant: it arrives there and nowhere else', async ({ owner, guest, stranger }) => {
-  // An open console asks the broker for its own account every few seconds, which a subscriber to everything would hear.
-  await stranger.page.goto('about:blank');
+  // The stranger's page stays blank: a subscriber to everything would hear an open console's requests.
   const { public_key: guestKey } = await guest.call<{ public_key: string }>('GET', `/accounts/${guest.account}`);
 
   const { page, answered } = await ask(owner);

@@ -7,7 +7,7 @@ import { companyProvider } from '../support/company-provider.ts';
 import { codeTo, mailTo } from '../support/mail.ts';
 import { submitSignIn } from '../support/sign-in-form.ts';
 import { addresses } from '../support/stack.ts';
-import { tenant, type Tenant } from '../support/tenants.ts';
+import { apiTenant, type Tenant } from '../support/tenants.ts';
 
 interface Me {
   organizations: { id: string }[];
@@ -22,13 +22,18 @@ const providers: { stop: () => void }[] = [];
 const opened: Page[] = [];
 
 test.beforeAll(async ({ browser }) => {
-  owner = await tenant(browser, 'sign-in');
+  owner = await apiTenant(browser, 'sign-in');
   org = (await me(owner.page)).organizations[0]?.id ?? '';
 });
 
 test.afterAll(async () => {
   for (const provider of providers) provider.stop();
-  for (const page of [owner.page, ...opened]) await page.context().close();
+  await owner.context.close();
+});
+
+test.afterEach(async () => {
+  for (const page of opened.splice(0)) await page.context().close();
+  await owner.page.goto('about:blank');
 });
 
 async function me(page: Page): Promise<Me> {
@@ -155,7 +160,7 @@ test('an owner sets up a second factor, requires it, and gets in with a recovery
 });
 
 test('a person changes name, address and password, and the audit log holds it', async ({ browser }) => {
-  const mover = await tenant(browser, 'profile');
+  const mover = await apiTenant(browser, 'profile');
   const { page, who } = mover;
   opened.push(page);
   const [email, password] = [`new-${who.email}`, `new ${who.password}`];
@@ -198,7 +203,7 @@ test('a person changes name, address and password, and the audit log holds it', 
 });
 
 test('with a provider other than Keycloak, a link ends with its issuer or its password', async ({ browser }) => {
-  const member = await tenant(browser, 'linked');
+  const member = await apiTenant(browser, 'linked');
   opened.push(member.page);
   const id = (await me(member.page)).organizations[0]?.id ?? '';
   const { redirect_uri: redirect } = await member.call<{ redirect_uri: string }>('GET', `/orgs/${id}/sso`);
