@@ -59,7 +59,7 @@ final class AccountClient implements InternalClient {
                 && (!pattern.startsWith(JETSTREAM_PREFIX)
                         || pattern.startsWith("$JS.M.")
                         || pattern.startsWith("$JS.S."))
-                && !pattern.startsWith(Management.INBOX_PREFIX);
+                && !Management.isInbox(pattern);
         Subscription subscription = account.subscribe(
                 pattern, queue, target, listed ? SubscriptionTarget.Scope.IMPORTS : SubscriptionTarget.Scope.CLUSTER);
         return subscription::remove;

@@ -113,7 +113,7 @@ final class LeafPublisher {
         try {
             describe(input, message);
             if (isPermitted(message)
-                    && !MqttCopies.isOfSend(message)
+                    && !MqttCopies.isSentToDevice(message)
                     && (!MessageTraces.mayAsk(message) || startTrace(message))
                     && map(message)
                     && readReply(message)

@@ -93,7 +93,7 @@ final class LeafSubscriptions {
             }
             return false;
         }
-        return !pattern.startsWith(Management.INBOX_PREFIX) && !terms.rules().keeps(pattern);
+        return !Management.isInbox(pattern) && !terms.rules().keeps(pattern);
     }
 
     /** Permissions cannot name such a prefix in advance. One that is in use here is not the other side's own. */

@@ -155,7 +155,7 @@ public final class ManagementServices {
     private int answered(RoutedMessage message) {
         String[] target = message.subject().substring(answerPrefix.length()).split("\\.", 2);
         Served served = managed.get(target[0]);
-        if (served == null || !target[1].startsWith(Management.INBOX_PREFIX)) {
+        if (served == null || !Management.isInbox(target[1])) {
             return 0;
         }
         byte[] body = message.payload();

@@ -104,7 +104,7 @@ public final class LeafInterest {
     synchronized void update(SubscriptionEntry sub) {
         int units = sub.isRemoved() ? 0 : sub.units();
         int change = units - sub.countedForLeaves;
-        if (change != 0 && !sub.pattern().startsWith(Management.INBOX_PREFIX)) {
+        if (change != 0 && !Management.isInbox(sub.pattern())) {
             sub.countedForLeaves = units;
             add(new Key(sub.pattern(), sub.queue()), sourceOf(sub), sub.leafCluster(), change);
         }

@@ -101,7 +101,7 @@ public final class MessageTraces {
         return subject.startsWith("_GR_.")
                 || subject.startsWith("$JS.")
                 || subject.startsWith("$SYS.")
-                || subject.startsWith(Management.INBOX_PREFIX)
+                || Management.isInbox(subject)
                 || (subject.startsWith("$NRG.") && !account.isSystem());
     }
 }

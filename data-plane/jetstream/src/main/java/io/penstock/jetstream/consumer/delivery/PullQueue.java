@@ -355,7 +355,7 @@ final class PullQueue {
         return waiter.pinId().isEmpty()
                 && (progress.live().config().priorityPolicy() == null
                         || !waiter.group().isEmpty())
-                && !waiter.reply().startsWith(Management.INBOX_PREFIX);
+                && !Management.isInbox(waiter.reply());
     }
 
     /** Tells every request that it will not be served, and why. */

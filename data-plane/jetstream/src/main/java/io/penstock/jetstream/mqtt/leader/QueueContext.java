@@ -186,7 +186,7 @@ final class QueueContext {
         Pending pending = new Pending(true, 0, outcome -> {
             done.accept(outcome);
             storage.written(cost);
-            if (storage.isLarge()) {
+            if (storage.exceedsGuarantee()) {
                 pollLater();
             }
         });
@@ -215,7 +215,7 @@ final class QueueContext {
     void limitsChanged() {
         if (open) {
             storage.configure();
-            if (size.follow() || storage.isLarge()) {
+            if (size.follow() || storage.exceedsGuarantee()) {
                 pollLater();
             }
         }
@@ -229,7 +229,7 @@ final class QueueContext {
         var _ = later(POLL_NANOS, () -> {
             polling = false;
             storage.poll();
-            if (size.follow() || storage.isLarge()) {
+            if (size.follow() || storage.exceedsGuarantee()) {
                 pollLater();
             }
         });

@@ -81,19 +81,19 @@ final class QueueStorage {
 
     void written(int bytes) {
         unchecked += bytes;
-        if (unchecked > Math.max(kept(), tolerance())) {
+        if (unchecked > Math.max(guaranteedBytes(), tolerance())) {
             check();
         }
     }
 
     /** Whether the queue holds enough that it may have to drop messages. */
-    boolean isLarge() {
-        return limit > 0 && store().bytes() > kept();
+    boolean exceedsGuarantee() {
+        return limit > 0 && store().bytes() > guaranteedBytes();
     }
 
     /** Checks the queue unless little has changed. */
     void poll() {
-        if (isLarge()
+        if (exceedsGuarantee()
                 && (store().bytes() > allowed()
                         || Math.abs(used() - usedAtCheck) > tolerance()
                         || stream.group().loop().steady() - recountAt >= 0)) {
@@ -106,7 +106,7 @@ final class QueueStorage {
             return;
         }
         unchecked = 0;
-        if (isLarge()) {
+        if (exceedsGuarantee()) {
             checking = true;
             usedAtCheck = used();
             recountAt = stream.group().loop().steady() + RECOUNT_NANOS;
@@ -166,7 +166,7 @@ final class QueueStorage {
     }
 
     private long allowed() {
-        return Math.max(kept(), free - Math.min(headroom(), free / 2));
+        return Math.max(guaranteedBytes(), free - Math.min(headroom(), free / 2));
     }
 
     private long headroom() {
@@ -174,7 +174,7 @@ final class QueueStorage {
     }
 
     /** What the queue may hold even in a full account, so that connected subscribers still get their messages. */
-    private long kept() {
+    private long guaranteedBytes() {
         return headroom() / 16;
     }
 
