@@ -202,7 +202,7 @@ final class JournalRecovery {
 
     /** Writes the bytes again whose way to the disk is not certain: after a failed force only that brings them there. */
     private static void rewrite(Segment segment, long from, long to) throws IOException {
-        ByteBuffer buffer = Frame.buffer(1 << 20);
+        ByteBuffer buffer = Frame.buffer(Math.clamp(to - from, 0, 1 << 20));
         for (long at = from; at < to; at += buffer.limit()) {
             buffer.clear().limit((int) Math.min(buffer.capacity(), to - at));
             segment.file.readFully(buffer, at);

@@ -13,7 +13,7 @@ final class SegmentScan {
     private final long segment;
     private final long size;
     private final CRC32C crc = new CRC32C();
-    private ByteBuffer window = Frame.buffer(WINDOW_BYTES);
+    private ByteBuffer window;
     private long windowStart;
     private int windowLength;
 
@@ -21,6 +21,7 @@ final class SegmentScan {
         this.file = file;
         this.segment = segment;
         this.size = file.size();
+        this.window = Frame.buffer((int) Math.min(WINDOW_BYTES, size));
     }
 
     long size() {
