@@ -394,7 +394,7 @@ public final class TestingDisk implements Disk {
                 mutate("write", path);
                 int length = source.remaining();
                 long growth = Math.max(0, position + length - inode.length);
-                long free = capacity - used();
+                long free = capacity == Long.MAX_VALUE ? capacity : capacity - used();
                 if (growth > 0 && growth > free) {
                     length = (int) (length - (growth - Math.max(0, free)));
                     if (length <= 0) {

@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StreamStoreModelTest {
     private static final Path ROOT = Path.of("/store/jetstream");
     private static final StoreOptions SMALL = new StoreOptions(4096, 300, 600, 3000, 2, 6);
-    private static final int SAMPLE = Integer.getInteger("penstock.sample", 1);
+    private static final int SAMPLE = Integer.getInteger("test.sample", 1);
 
     @Parameter(0)
     private TestingDisk.Kind kind;
@@ -253,9 +253,14 @@ class StreamStoreModelTest {
         int step = compressed ? 2 : 1;
         // Chunks take more calls to the disk, and tiny pages many more.
         int stretch = paged ? 3 : 1;
-        for (int crash = kind == TestingDisk.Kind.PLAIN ? 1 : step; crash < 400; crash += step * stretch) {
-            long at = (long) crash * Math.max(2, stretch);
-            described(crash, () -> crashAndReplay(at));
+        int first = kind == TestingDisk.Kind.PLAIN ? 1 : step;
+        int stride = step * stretch;
+        // A sample grows until it has covered runs and chunks.
+        for (int part = 0; part < SAMPLE && !(sawRuns && sawChunks); part++) {
+            for (int crash = first + part * stride; crash < 400; crash += stride * SAMPLE) {
+                long at = (long) crash * Math.max(2, stretch);
+                described(crash, () -> crashAndReplay(at));
+            }
         }
         assertThat(metrics.damagedCount()).isZero();
         assertThat(sawRuns).isTrue();

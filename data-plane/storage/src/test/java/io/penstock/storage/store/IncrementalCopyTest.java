@@ -402,7 +402,7 @@ class IncrementalCopyTest {
     }
 
     static LongStream seeds() {
-        return LongStream.range(0, Long.getLong("penstock.seeds", 50));
+        return LongStream.range(0, Long.getLong("penstock.seeds", 50 / Integer.getInteger("test.sample", 1)));
     }
 
     @ParameterizedTest
