@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.charset.MalformedInputException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -49,6 +52,8 @@ class TidyTest {
             "properties",
             "conf");
 
+    private record Source(Path path, List<String> lines) {}
+
     private record Rule(String name, Pattern pattern, Set<String> endings, String remedy) {}
 
     private static final List<Rule> RULES = List.of(
@@ -77,8 +82,8 @@ class TidyTest {
 
     @TestFactory
     Stream<DynamicTest> rules() throws IOException {
-        List<Path> sources = sources();
-        assertThat(sources).as("the walk finds the sources").hasSizeGreaterThan(50);
+        List<Source> sources = sources(Path.of("").toAbsolutePath().getParent());
+        assertThat(sources.size()).as("the walk finds the sources").isGreaterThan(50);
         Stream<DynamicTest> patterns = RULES.stream()
                 .map(rule -> DynamicTest.dynamicTest(
                         rule.name(),
@@ -94,31 +99,32 @@ class TidyTest {
         return Stream.concat(patterns, lengths);
     }
 
-    private static List<String> breaches(Rule rule, List<Path> sources) throws IOException {
+    private static List<String> breaches(Rule rule, List<Source> sources) {
+        Matcher matcher = rule.pattern().matcher("");
         List<String> found = new ArrayList<>();
-        for (Path source : sources) {
-            if (!rule.endings().contains(ending(source)) || source.endsWith("TidyTest.java")) {
+        for (Source source : sources) {
+            if (!rule.endings().contains(ending(source.path())) || source.path().endsWith("TidyTest.java")) {
                 continue;
             }
-            List<String> lines = lines(source);
+            List<String> lines = source.lines();
             for (int i = 0; i < lines.size(); i++) {
-                boolean allowed = lines.get(i).contains("tidy: allowed");
-                if (!allowed && rule.pattern().matcher(lines.get(i)).find()) {
-                    found.add(source + ":" + (i + 1) + ": " + lines.get(i).strip());
+                if (matcher.reset(lines.get(i)).find() && !lines.get(i).contains("tidy: allowed")) {
+                    found.add(
+                            source.path() + ":" + (i + 1) + ": " + lines.get(i).strip());
                 }
             }
         }
         return found;
     }
 
-    private static List<String> longFiles(List<Path> sources) throws IOException {
+    private static List<String> longFiles(List<Source> sources) {
         List<String> found = new ArrayList<>();
-        for (Path source : sources) {
-            if (Set.of("java", "ts", "tsx").contains(ending(source)) && !generated(source)) {
-                int lines = lines(source).size();
-                int most = TO_BE_PARTED.getOrDefault(source.getFileName().toString(), MAX_FILE_LINES);
+        for (Source source : sources) {
+            if (Set.of("java", "ts", "tsx").contains(ending(source.path())) && !generated(source)) {
+                int lines = source.lines().size();
+                int most = TO_BE_PARTED.getOrDefault(source.path().getFileName().toString(), MAX_FILE_LINES);
                 if (lines > most) {
-                    found.add(source + ": " + lines + " lines");
+                    found.add(source.path() + ": " + lines + " lines");
                 }
             }
         }
@@ -126,14 +132,14 @@ class TidyTest {
     }
 
     /** By indentation, which the formatter guarantees: a member starts at four spaces and ends with a brace there. */
-    private static List<String> longMethods(List<Path> sources) throws IOException {
+    private static List<String> longMethods(List<Source> sources) {
         List<String> found = new ArrayList<>();
-        for (Path source : sources) {
-            if (!ending(source).equals("java")) {
+        for (Source source : sources) {
+            if (!ending(source.path()).equals("java")) {
                 continue;
             }
             int start = -1;
-            List<String> lines = lines(source);
+            List<String> lines = source.lines();
             for (int i = 0; i < lines.size(); i++) {
                 String line = lines.get(i);
                 if (line.startsWith("    ") && !line.startsWith("     ") && line.endsWith("{")) {
@@ -145,7 +151,7 @@ class TidyTest {
                             : i;
                 } else if (line.equals("    }") && start >= 0) {
                     if (i - start > MAX_METHOD_LINES) {
-                        found.add(source + ":" + (start + 1) + ": " + (i - start) + " lines");
+                        found.add(source.path() + ":" + (start + 1) + ": " + (i - start) + " lines");
                     }
                     start = -1;
                 }
@@ -154,30 +160,29 @@ class TidyTest {
         return found;
     }
 
-    private static boolean generated(Path source) throws IOException {
-        List<String> lines = lines(source);
+    private static boolean generated(Source source) {
+        List<String> lines = source.lines();
         return lines.stream()
                 .limit(2)
                 .anyMatch(line -> line.toLowerCase(Locale.ROOT).contains("generated"));
     }
 
-    private static List<Path> sources() throws IOException {
-        Path root = Path.of("").toAbsolutePath().getParent();
-        try (Stream<Path> all = Files.walk(root)) {
-            return all.filter(Files::isRegularFile)
-                    .filter(path -> wanted(root.relativize(path)))
-                    .filter(path -> SOURCES.contains(ending(path)))
-                    .toList();
-        }
-    }
-
-    private static boolean wanted(Path relative) {
-        for (Path part : relative) {
-            if (SKIPPED_FOLDERS.contains(part.toString())) {
-                return false;
+    private static List<Source> sources(Path folder) throws IOException {
+        List<Source> found = new ArrayList<>();
+        try (DirectoryStream<Path> children = Files.newDirectoryStream(folder, TidyTest::wanted)) {
+            for (Path child : children) {
+                if (Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {
+                    found.addAll(sources(child));
+                } else if (SOURCES.contains(ending(child)) && Files.isRegularFile(child)) {
+                    found.add(new Source(child, lines(child)));
+                }
             }
         }
-        return !relative.endsWith("package-lock.json");
+        return found;
+    }
+
+    private static boolean wanted(Path path) {
+        return !SKIPPED_FOLDERS.contains(path.getFileName().toString()) && !path.endsWith("package-lock.json");
     }
 
     private static String ending(Path path) {
