@@ -90,14 +90,15 @@
     <jar-plugin.version>3.4.2</jar-plugin.version>
     <exec-plugin.version>3.6.2</exec-plugin.version>
     <palantir-java-format.version>2.103.0</palantir-java-format.version>
+    <plexus-errorprone.version>2.15.0</plexus-errorprone.version>
     <spotless-plugin.version>3.11.0</spotless-plugin.version>
     <surefire-plugin.version>3.6.1</surefire-plugin.version>
 
     <!-- Tags that `mvn test` leaves out; `./penstock test SUITE` runs them. -->
     <test.excluded.tags>wire,faults,bench,e2e,regions,deploy,connectors</test.excluded.tags>
     <test.included.tags/>
-    <!-- Most tests are over before the optimising compiler has paid for the core it takes; simulations replace this. -->
-    <test.jit.args>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit.args>
+    <!-- Most tests are too short to gain from the optimising compiler or a concurrent collector; simulations replace this. -->
+    <test.jit.args>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xms512m</test.jit.args>
     <!-- `./penstock test` asks for huge pages here if the kernel offers them. -->
     <test.pages.args/>
     <!-- Extra JVM arguments of the tests; modules may set their own. -->
@@ -244,11 +245,11 @@
               <includes>
                 <include>src/*/java/**/*.java</include>
               </includes>
+              <!-- Also orders the imports and removes unused ones. -->
               <palantirJavaFormat>
                 <version>${palantir-java-format.version}</version>
                 <formatJavadoc>false</formatJavadoc>
               </palantirJavaFormat>
-              <removeUnusedImports/>
             </java>
           </configuration>
         </plugin>
@@ -283,7 +284,21 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
+            <!-- Loads Error Prone once. On the processor path, each compilation would load and JIT-compile it again. -->
+            <dependencies>
+              <dependency>
+                <groupId>com.google.errorprone</groupId>
+                <artifactId>error_prone_core</artifactId>
+                <version>${errorprone.version}</version>
+              </dependency>
+              <dependency>
+                <groupId>org.codehaus.plexus</groupId>
+                <artifactId>plexus-compiler-javac-errorprone</artifactId>
+                <version>${plexus-errorprone.version}</version>
+              </dependency>
+            </dependencies>
             <configuration>
+              <compilerId>javac-with-errorprone</compilerId>
               <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
@@ -299,15 +314,22 @@
                   ReferenceEquality: buffers, blocks and handles are told apart by identity on purpose.
                   On as errors: what costs data or hangs a loop.
                 -->
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/.* -Xep:EffectivelyPrivate:OFF -Xep:UnnecessaryParentheses:OFF -Xep:MissingSummary:OFF -Xep:InlineFormatString:OFF -Xep:StringSplitter:OFF -Xep:ArrayRecordComponent:OFF -Xep:StringConcatToTextBlock:OFF -Xep:ReferenceEquality:OFF -Xep:FutureReturnValueIgnored:ERROR -Xep:ReturnValueIgnored:ERROR -Xep:DefaultCharset:ERROR -Xep:UnusedVariable:ERROR -Xep:UnusedMethod:ERROR</arg>
+                <arg>-XepDisableWarningsInGeneratedCode</arg>
+                <arg>-XepExcludedPaths:.*/target/.*</arg>
+                <arg>-Xep:EffectivelyPrivate:OFF</arg>
+                <arg>-Xep:UnnecessaryParentheses:OFF</arg>
+                <arg>-Xep:MissingSummary:OFF</arg>
+                <arg>-Xep:InlineFormatString:OFF</arg>
+                <arg>-Xep:StringSplitter:OFF</arg>
+                <arg>-Xep:ArrayRecordComponent:OFF</arg>
+                <arg>-Xep:StringConcatToTextBlock:OFF</arg>
+                <arg>-Xep:ReferenceEquality:OFF</arg>
+                <arg>-Xep:FutureReturnValueIgnored:ERROR</arg>
+                <arg>-Xep:ReturnValueIgnored:ERROR</arg>
+                <arg>-Xep:DefaultCharset:ERROR</arg>
+                <arg>-Xep:UnusedVariable:ERROR</arg>
+                <arg>-Xep:UnusedMethod:ERROR</arg>
               </compilerArgs>
-              <annotationProcessorPaths combine.children="append">
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
-                </path>
-              </annotationProcessorPaths>
             </configuration>
           </plugin>
         </plugins>
