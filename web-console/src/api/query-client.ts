@@ -6,17 +6,18 @@ import { ApiError } from './error';
 /** Whether the control plane answers, for the mark in the header. */
 export interface Contact {
   state: 'live' | 'lost';
-  /** Time of the last good answer, in ms. */
-  lastAnswer: number | null;
   /** True once the session has ended while the console was open. */
   signedOut: boolean;
 }
 
-let contact: Contact = { state: 'live', lastAnswer: null, signedOut: false };
+let contact: Contact = { state: 'live', signedOut: false };
 const listeners = new Set<() => void>();
 
 function setContact(change: Partial<Contact>): void {
-  contact = { ...contact, ...change };
+  const next = { ...contact, ...change };
+  // Every answer ends up here, and a new object renders the navigation and the header again.
+  if (next.state === contact.state && next.signedOut === contact.signedOut) return;
+  contact = next;
   for (const listener of listeners) listener();
 }
 
@@ -44,13 +45,13 @@ export function useContact(): Contact {
 }
 
 export function makeQueryClient(): QueryClient {
-  contact = { state: 'live', lastAnswer: null, signedOut: false };
+  contact = { state: 'live', signedOut: false };
   const queryCache = new QueryCache({
     onError: noteError,
     onSettled: () => {
       // Contact is lost while any value on the page could not be read again.
       const lost = queryCache.findAll({ type: 'active' }).some((query) => unanswered(query.state.error) && !billingAway(query));
-      setContact({ state: lost ? 'lost' : 'live', ...(lost ? {} : { lastAnswer: Date.now() }) });
+      setContact({ state: lost ? 'lost' : 'live' });
     },
   });
   const client = new QueryClient({

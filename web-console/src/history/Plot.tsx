@@ -1,3 +1,5 @@
+import { replaceEqualDeep } from '@tanstack/react-query';
+import { memo } from 'react';
 import { Area, AreaChart, CartesianGrid, ReferenceLine, Tooltip, XAxis, YAxis } from 'recharts';
 import { rate } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
@@ -11,9 +13,10 @@ const TICK = { fill: 'var(--ink-3)' };
 /** A value between two gaps has no line, so it gets a dot. */
 function loneDot(points: readonly Point[], line: number, colour: string) {
   const known = (at: number) => (points[at]?.mean[line] ?? null) !== null;
+  const lone = (at: number) => known(at) && !known(at - 1) && !known(at + 1);
+  if (!points.some((_, at) => lone(at))) return false;
   return function Dot({ cx, cy, index }: { cx?: number | undefined; cy?: number | undefined; index: number }) {
-    const lone = known(index) && !known(index - 1) && !known(index + 1);
-    return lone ? <circle key={index} cx={cx} cy={cy} r={2.5} fill={colour} /> : null;
+    return lone(index) ? <circle key={index} cx={cx} cy={cy} r={2.5} fill={colour} /> : null;
   };
 }
 
@@ -38,7 +41,7 @@ function Readout({ point, spec }: { point: Point | undefined; spec: ChartSpec })
 }
 
 /** The drawing of a chart. This module holds the chart library and is loaded on demand. */
-export default function Plot({ points, spec }: { points: Point[]; spec: ChartSpec }) {
+function Plot({ points, spec }: { points: Point[]; spec: ChartSpec }) {
   const { zone } = usePrefs();
   const from = points[0]?.time ?? 0;
   const to = points.at(-1)?.time ?? 0;
@@ -100,3 +103,6 @@ export default function Plot({ points, spec }: { points: Point[]; spec: ChartSpe
     </AreaChart>
   );
 }
+
+// Drawing is slow, and pages render far more often than their history changes. Props are compared by value.
+export default memo(Plot, (before, after) => replaceEqualDeep(before, after) === before);

@@ -1,3 +1,4 @@
+import { replaceEqualDeep } from '@tanstack/react-query';
 import { useSyncExternalStore } from 'react';
 import type { Zone } from './format';
 import type { Clock } from './typed/time';
@@ -35,7 +36,8 @@ let current = read();
 const listeners = new Set<() => void>();
 
 export function setPrefs(change: Partial<Prefs>): void {
-  current = { ...current, ...change };
+  // Keeping an equal object spares every reader a render.
+  current = replaceEqualDeep(current, { ...current, ...change });
   try {
     localStorage.setItem(KEY, JSON.stringify(current));
   } catch {

@@ -1,5 +1,5 @@
 import { Tooltip } from '@mantine/core';
-import type { ReactElement } from 'react';
+import { memo, type ReactElement } from 'react';
 
 /** A tooltip that opens on hover, focus and touch. The child must take a ref. */
 export function Tip({ label, children }: { label: React.ReactNode; children: ReactElement }) {
@@ -19,7 +19,7 @@ export function Tip({ label, children }: { label: React.ReactNode; children: Rea
 }
 
 /** A figure shown rounded; pointing at it gives the exact one, which detail pages also spell out. */
-export function Exact({ value, exact, className }: { value: string; exact: string; className?: string }) {
+export const Exact = memo(function Exact({ value, exact, className }: { value: string; exact: string; className?: string }) {
   if (value === exact) return <span className={className}>{value}</span>;
   return (
     <Tip label={exact}>
@@ -29,4 +29,4 @@ export function Exact({ value, exact, className }: { value: string; exact: strin
       </span>
     </Tip>
   );
-}
+});
