@@ -8,30 +8,39 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups of replicated streams on three nodes, with the real command-line client. */
 @Tag("wire")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class BackupClusterWireTest {
     @TempDir
     private Path directory;
 
-    private TestingNodes nodes;
+    private static TestingNodes nodes;
+
+    @BeforeAll
+    static void form(@TempDir Path shared) throws IOException {
+        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
+        nodes = new TestingNodes(shared, 3, null, null);
+        nodes.startAll();
+    }
 
     @BeforeEach
-    void form() throws IOException {
-        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
-        nodes = new TestingNodes(directory, 3, null, null);
-        nodes.startAll();
+    void createStream() {
         nodes.succeed(0, "stream", "add", "S", "--subjects=S.>", "--replicas=3", "--defaults");
     }
 
-    @AfterEach
-    void stop() {
+    @AfterAll
+    static void stop() {
         if (nodes != null) {
             nodes.close();
         }
@@ -47,7 +56,9 @@ class BackupClusterWireTest {
                 + ", pending " + consumer.path("num_ack_pending") + ", left " + consumer.path("num_pending");
     }
 
+    /** Runs last, because it leaves a node down. */
     @Test
+    @Order(Integer.MAX_VALUE)
     void bringsAReplicatedStreamBackWithItsConsumers() throws Exception {
         nodes.awaitWhole(0, "S", 3);
         for (int i = 1; i <= 9; i++) {
@@ -137,9 +148,12 @@ class BackupClusterWireTest {
         nodes.awaitMessages(2, "S", 3);
         nodes.awaitAcknowledged("the next one", 0, "S.x", "next");
         nodes.awaitShown(2, List.of("\"last_seq\": 4"), "stream", "info", "S", "--json");
+        removes(0);
     }
 
+    /** Runs first, while all nodes are equally empty. */
     @Test
+    @Order(1)
     void spreadsRestoredStreamsWithOneReplicaOverTheNodes() {
         List<String> names = List.of("A", "B", "C");
         for (String name : names) {

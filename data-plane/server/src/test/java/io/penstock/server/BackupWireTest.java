@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,13 +34,16 @@ class BackupWireTest {
     @TempDir
     private Path directory;
 
-    private TestingNode node;
-    private int port;
+    @TempDir
+    private static Path shared;
 
-    @BeforeEach
-    void start() throws IOException {
+    private static TestingNode node;
+    private static int port;
+
+    @BeforeAll
+    static void start() throws IOException {
         assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
-        Path file = directory.resolve("node.conf");
+        Path file = shared.resolve("node.conf");
         Files.writeString(file, """
                 listen: "127.0.0.1:-1"
                 jetstream { store_dir: "%s" }
@@ -47,13 +51,20 @@ class BackupWireTest {
                   A { jetstream: enabled, users: [ { user: a, password: a } ] }
                   B { jetstream: enabled, users: [ { user: b, password: b } ] }
                 }
-                """.formatted(directory.resolve("store")));
-        node = TestingNode.start(directory, "-c", file.toString());
+                """.formatted(shared.resolve("store")));
+        node = TestingNode.start(shared, "-c", file.toString());
         port = node.port("nats");
     }
 
     @AfterEach
-    void stop() {
+    void deleteStreams() throws IOException {
+        try (Client client = node.connect(AS_A)) {
+            client.deleteStreams();
+        }
+    }
+
+    @AfterAll
+    static void stop() {
         if (node != null) {
             node.close();
         }
@@ -128,7 +139,7 @@ class BackupWireTest {
         cli(port, "stream", "rm", "S", "--force");
         cli(port, "stream", "restore", backup.toString(), "--no-progress");
         hasAll(port, stream, consumer);
-        try (Stream<Path> left = Files.list(directory.resolve("store/jetstream/restore"))) {
+        try (Stream<Path> left = Files.list(shared.resolve("store/jetstream/restore"))) {
             assertThat(left).isEmpty();
         }
         node.signal("KILL");
@@ -340,10 +351,10 @@ class BackupWireTest {
                     .isTrue();
             assertThat(client.request("$JS.API.STREAM.INFO.R", "")).contains("\"messages\":5");
         }
-        try (Stream<Path> left = Files.list(directory.resolve("store/jetstream/restore"))) {
+        try (Stream<Path> left = Files.list(shared.resolve("store/jetstream/restore"))) {
             assertThat(left).isEmpty();
         }
-        try (Stream<Path> all = Files.list(directory)) {
+        try (Stream<Path> all = Files.list(shared)) {
             assertThat(all.map(p -> p.getFileName().toString()).filter(n -> n.equals("x")))
                     .isEmpty();
         }

@@ -28,7 +28,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -40,14 +42,14 @@ class ClusterWireTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     @TempDir
-    private Path directory;
+    private static Path directory;
 
-    private final List<TestingNode> nodes = new ArrayList<>();
-    private final List<Integer> clientPorts = new ArrayList<>();
+    private static final List<TestingNode> nodes = new ArrayList<>();
+    private static final List<Integer> clientPorts = new ArrayList<>();
     private final List<Connection> connections = new ArrayList<>();
 
-    @BeforeEach
-    void start() throws Exception {
+    @BeforeAll
+    static void start() throws Exception {
         List<Integer> ports = TestingPorts.free(6);
         String routes = String.join(
                 ", ",
@@ -65,7 +67,8 @@ class ClusterWireTest {
                     system_account: SYS
                     accounts {
                       SYS { users: [{user: sys, password: sys}] }
-                      A { users: [{user: a, password: a}], limits { max_connections: 6 } }
+                      A { users: [{user: a, password: a}] }
+                      LIMITED { users: [{user: limited, password: limited}], limits { max_connections: 6 } }
                       B { users: [{user: b, password: b}] }
                     }
                     cluster {
@@ -78,7 +81,14 @@ class ClusterWireTest {
             clientPorts.add(ports.get(3 + i));
             nodes.add(TestingNode.start(home, "-c", file.toString()));
         }
+    }
+
+    @BeforeEach
+    void awaitAllNodes() throws IOException {
         for (TestingNode node : nodes) {
+            if (!node.isAlive()) {
+                node.launch();
+            }
             node.ports();
         }
         awaitRoutes(nodes, 8);
@@ -96,10 +106,14 @@ class ClusterWireTest {
     }
 
     @AfterEach
-    void stop() throws InterruptedException {
+    void disconnect() throws InterruptedException {
         for (Connection connection : connections) {
             connection.close();
         }
+    }
+
+    @AfterAll
+    static void stop() {
         nodes.forEach(TestingNode::close);
     }
 
@@ -182,7 +196,7 @@ class ClusterWireTest {
         client.flush(PATIENCE);
         assertThat(client.getServerInfo().getServerName()).isEqualTo("n1");
 
-        nodes.getFirst().signal("KILL");
+        nodes.getFirst().close();
         Awaitility.await()
                 .atMost(PATIENCE)
                 .until(() -> client.getStatus() == Connection.Status.CONNECTED
@@ -202,7 +216,7 @@ class ClusterWireTest {
     @Test
     void anAccountsConnectionLimitHoldsOverAllNodes() throws Exception {
         for (int i = 0; i < 6; i++) {
-            connect(i % 3, "a").flush(PATIENCE);
+            connect(i % 3, "limited").flush(PATIENCE);
         }
         Awaitility.await().atMost(PATIENCE).until(() -> isRefused(0) && isRefused(1) && isRefused(2));
         connections.removeFirst().close();
@@ -213,7 +227,7 @@ class ClusterWireTest {
     }
 
     private boolean isRefused(int node) {
-        try (TestingNode.Client extra = nodes.get(node).connect(",\"user\":\"a\",\"pass\":\"a\"")) {
+        try (TestingNode.Client extra = nodes.get(node).connect(",\"user\":\"limited\",\"pass\":\"limited\"")) {
             extra.send("PING\r\n");
             return extra.await("PONG") == null;
         } catch (IOException _) {

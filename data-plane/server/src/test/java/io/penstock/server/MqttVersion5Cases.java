@@ -222,9 +222,10 @@ abstract class MqttVersion5Cases extends MqttCases {
         await("the group's messages", () -> {
             for (MqttWireClient member : members) {
                 Packet packet = member.read(Duration.ofMillis(1));
-                if (packet.type() == PUBLISH) {
+                while (packet.type() == PUBLISH) {
                     received.add(packet.toString());
                     served.add(member);
+                    packet = member.read(Duration.ofMillis(1));
                 }
             }
             return received.size() >= 40;

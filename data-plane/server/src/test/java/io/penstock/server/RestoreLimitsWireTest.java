@@ -16,8 +16,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,14 +31,14 @@ class RestoreLimitsWireTest {
     private static final int PAYLOAD = 4_000;
 
     @TempDir
-    private Path directory;
+    private static Path directory;
 
-    private TestingNode ours;
-    private TestingNode theirs;
-    private byte[] archive;
+    private static TestingNode ours;
+    private static TestingNode theirs;
+    private static byte[] archive;
 
-    @BeforeEach
-    void start() throws IOException, InterruptedException {
+    @BeforeAll
+    static void start() throws IOException, InterruptedException {
         assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
         Path reference = TestingNodes.cli().resolveSibling("nats-server");
         assumeThat(reference).isExecutable();
@@ -49,7 +50,18 @@ class RestoreLimitsWireTest {
     }
 
     @AfterEach
-    void stop() {
+    void deleteStreams() throws IOException {
+        for (TestingNode node : List.of(ours, theirs)) {
+            for (String user : List.of("free", "small", "few", "said")) {
+                try (Client client = connect(node, user)) {
+                    client.deleteStreams();
+                }
+            }
+        }
+    }
+
+    @AfterAll
+    static void stop() {
         for (TestingNode node : Arrays.asList(ours, theirs)) {
             if (node != null) {
                 node.close();
@@ -74,7 +86,7 @@ class RestoreLimitsWireTest {
         return node.connect(",\"user\":\"" + user + "\",\"pass\":\"p\"");
     }
 
-    private byte[] archive() throws IOException, InterruptedException {
+    private static byte[] archive() throws IOException, InterruptedException {
         Path to = directory.resolve("backup");
         try (Client client = connect(theirs, "free")) {
             client.request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"subjects\":[\"s.>\"]}");

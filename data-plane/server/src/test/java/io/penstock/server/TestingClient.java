@@ -23,10 +23,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
+import org.awaitility.pollinterval.PollInterval;
 
 /** The Java client with shorthands for JetStream. Request bodies are JSON with apostrophes for quotes. */
 record TestingClient(Connection nats) implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(90);
+
+    /** Most conditions ask a server, so a long wait asks less often. */
+    static final PollInterval BACKOFF = (count, _) -> Duration.ofMillis(Math.min(20L * count, 250));
 
     /** For requests that are repeated, since a leader may be missing. */
     private static final Duration ATTEMPT = Duration.ofSeconds(2);
@@ -47,7 +51,7 @@ record TestingClient(Connection nats) implements AutoCloseable {
     }
 
     static ConditionFactory eventually() {
-        return Awaitility.await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInterval(Duration.ofMillis(20));
+        return Awaitility.await().atMost(PATIENCE).pollDelay(Duration.ZERO).pollInterval(BACKOFF);
     }
 
     /** The texts {@code first} to {@code last}, which {@link #publish} sends. */

@@ -27,6 +27,8 @@ import org.awaitility.Awaitility;
 final class TestingNode implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private final Path directory;
     private final Path output;
@@ -183,9 +185,7 @@ final class TestingNode implements AutoCloseable {
     /** A page of the monitoring port. */
     HttpResponse<String> get(String path) throws IOException, InterruptedException {
         URI uri = URI.create("http://127.0.0.1:" + port("monitoring") + "/" + path);
-        try (HttpClient client = HttpClient.newHttpClient()) {
-            return client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
-        }
+        return HTTP.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
     }
 
     JsonNode json(String path) throws IOException, InterruptedException {
@@ -262,6 +262,15 @@ final class TestingNode implements AutoCloseable {
                 line = in.readLine();
             } while (line != null && !line.contains("MSG " + inbox + " "));
             return in.readLine();
+        }
+
+        /** Deletes all streams of the client's account. */
+        void deleteStreams() throws IOException {
+            for (JsonNode name :
+                    JSON.readTree(request("$JS.API.STREAM.NAMES", "{}")).required("streams")) {
+                assertThat(request("$JS.API.STREAM.DELETE." + name.asText(), ""))
+                        .contains("\"success\":true");
+            }
         }
 
         @Override

@@ -12,6 +12,7 @@ import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -138,11 +139,14 @@ final class TestingPipeline {
 
     /** Works off the consumer, and compares each stream with the model. */
     void verify(boolean deadLetters) throws Exception {
-        await("every delivery of seed " + seed, () -> {
-            pull();
-            answer(inFlight.size());
-            return finished.containsAll(published);
-        });
+        // Each attempt takes one more batch, so the interval stays short.
+        TestingSites.polling("every delivery of seed " + seed)
+                .pollInterval(Duration.ofMillis(20))
+                .until(() -> {
+                    pull();
+                    answer(inFlight.size());
+                    return finished.containsAll(published);
+                });
         assertThat(bySubject(read(hub, "MAIN#", published.size()))).isEqualTo(bySubject(published));
         assertThat(bySubject(read(hub, "NEAR#", published.size()))).isEqualTo(bySubject(published));
         assertThat(bySubject(read(edge, "FAR#", published.size()))).isEqualTo(bySubject(published));

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionFactory;
 
 /** The servers, relays and clients of one test of leaf links, closed together. */
 final class TestingSites implements AutoCloseable {
@@ -65,13 +66,16 @@ final class TestingSites implements AutoCloseable {
     }
 
     static void await(String what, Callable<Boolean> condition) {
-        Awaitility.await(what)
+        polling(what).until(condition);
+    }
+
+    static ConditionFactory polling(String what) {
+        return Awaitility.await(what)
                 .atMost(PATIENCE)
                 .pollInSameThread()
                 .ignoreExceptions()
                 .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(20))
-                .until(condition);
+                .pollInterval(TestingClient.BACKOFF);
     }
 
     static void awaitLinks(TestingNode node, int count) {

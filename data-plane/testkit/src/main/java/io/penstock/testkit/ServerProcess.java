@@ -90,7 +90,7 @@ public final class ServerProcess implements AutoCloseable {
                 process.destroyForcibly();
                 throw new IllegalStateException(executable + " does not listen; its log:\n" + logText());
             }
-            LockSupport.parkNanos(2_000_000);
+            LockSupport.parkNanos(20_000_000);
         }
     }
 

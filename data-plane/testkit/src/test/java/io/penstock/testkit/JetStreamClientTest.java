@@ -40,7 +40,9 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,14 +54,19 @@ import org.junit.jupiter.api.io.TempDir;
 class JetStreamClientTest {
     private static final int COUNT = 1_000;
 
-    private ServerProcess server;
+    private static ServerProcess server;
+
     private Connection connection;
     private JetStreamManagement management;
     private JetStream jetStream;
 
-    @BeforeEach
-    void start(@TempDir Path folder) throws Exception {
+    @BeforeAll
+    static void start(@TempDir Path folder) {
         server = ServerProcess.start(Programs.broker(), folder, "jetstream { store_dir: \"@STORE@\" }\n");
+    }
+
+    @BeforeEach
+    void fill() throws Exception {
         connection = connect();
         management = connection.jetStreamManagement();
         jetStream = connection.jetStream();
@@ -86,8 +93,18 @@ class JetStreamClientTest {
     }
 
     @AfterEach
-    void stop() throws Exception {
+    void deleteStreams() throws Exception {
         connection.close();
+        // A test may have restarted the server under its own connection.
+        try (Connection fresh = connect()) {
+            for (String name : fresh.jetStreamManagement().getStreamNames()) {
+                fresh.jetStreamManagement().deleteStream(name);
+            }
+        }
+    }
+
+    @AfterAll
+    static void stop() {
         server.close();
     }
 

@@ -186,7 +186,7 @@ class ProtocolParserTest {
     @Test
     @Tag("faults")
     void survivesAMillionMutatedInputs() {
-        fuzz(new SplittableRandom().nextLong(), 1_000_000);
+        fuzz(new SplittableRandom().nextLong(), 1_000_000 / Integer.getInteger("test.sample", 1));
     }
 
     /** Mutated corpus: no exception, and the same events whole and in random pieces. */

@@ -90,7 +90,9 @@ public final class TestingStream implements AutoCloseable {
     public static void await(Callable<Boolean> condition) {
         Awaitility.await()
                 .atMost(Duration.ofSeconds(90))
-                .pollInterval(Duration.ofMillis(25))
+                .pollDelay(Duration.ofMillis(25))
+                // Most conditions ask a server, so a long wait asks less often.
+                .pollInterval((count, _) -> Duration.ofMillis(Math.clamp(5L * count, 25, 250)))
                 .ignoreExceptions()
                 .until(condition);
     }

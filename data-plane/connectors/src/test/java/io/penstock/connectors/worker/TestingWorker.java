@@ -18,6 +18,12 @@ import java.util.stream.Stream;
 /** A real worker process, which may connect to 127.0.0.1. */
 public final class TestingWorker implements AutoCloseable {
     private static final Pattern STARTED = Pattern.compile("Started as (\\S+);.* port (\\d+)\\R");
+    private static final List<String> QUICK_START = List.of(
+            "-XX:TieredStopAtLevel=1",
+            "-XX:C1MaxInlineSize=10",
+            "-XX:MetaspaceSize=128m",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote");
 
     private final Process process;
     private final Path log;
@@ -28,7 +34,7 @@ public final class TestingWorker implements AutoCloseable {
     }
 
     public static TestingWorker start(TestingServices services, String brokerUrls, Path log) throws IOException {
-        return start(services, brokerUrls, log, "-XX:TieredStopAtLevel=1");
+        return start(services, brokerUrls, log, String.join(" ", QUICK_START));
     }
 
     public static TestingWorker start(TestingServices services, String brokerUrls, Path log, String runnerJavaOptions)
@@ -37,13 +43,13 @@ public final class TestingWorker implements AutoCloseable {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx96m",
                         "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
                         "-Djava.io.tmpdir=" + log.toAbsolutePath().getParent(),
                         "-cp",
                         System.getProperty("java.class.path"),
                         WorkerMain.class.getName())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
+        builder.command().addAll(1, QUICK_START);
         builder.environment()
                 .putAll(Map.of(
                         "PENSTOCK_CONTROL_PLANE_URL",

@@ -170,9 +170,9 @@ final class CrashWorkload {
                             .build())) {
                 for (Message message = fetch.nextMessage(); message != null; message = fetch.nextMessage()) {
                     long sequence = message.metaData().streamSequence();
-                    assertThat(consumed)
-                            .as("delivered again after its ack was answered")
-                            .doesNotContain(sequence);
+                    assertThat(consumed.contains(sequence))
+                            .as("message %d is delivered again after its ack was answered", sequence)
+                            .isFalse();
                     message.ackSync(LOAD_LIMIT);
                     consumed.add(sequence);
                 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.api.MessageInfo;
@@ -70,8 +71,9 @@ class DamageTest {
         }
         int missing = 0;
         try (Connection connection = connect(server.url())) {
+            JetStreamManagement management = connection.jetStreamManagement();
             for (Map.Entry<Long, String> message : stored.entrySet()) {
-                String payload = read(connection, message.getKey());
+                String payload = read(management, message.getKey());
                 if (payload == null) {
                     missing++;
                 } else {
@@ -99,9 +101,9 @@ class DamageTest {
         }
     }
 
-    private static String read(Connection connection, long sequence) throws IOException {
+    private static String read(JetStreamManagement management, long sequence) throws IOException {
         try {
-            MessageInfo message = connection.jetStreamManagement().getMessage("DAMAGE", sequence);
+            MessageInfo message = management.getMessage("DAMAGE", sequence);
             return new String(message.getData(), StandardCharsets.UTF_8);
         } catch (JetStreamApiException e) {
             return null;

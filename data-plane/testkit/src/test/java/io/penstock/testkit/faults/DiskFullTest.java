@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
 import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.api.StorageType;
@@ -87,11 +88,9 @@ class DiskFullTest {
     private static void verify(String url, Map<Long, Integer> acknowledged)
             throws IOException, InterruptedException, JetStreamApiException {
         try (Connection connection = connect(url)) {
+            JetStreamManagement management = connection.jetStreamManagement();
             for (Map.Entry<Long, Integer> message : acknowledged.entrySet()) {
-                assertThat(connection
-                                .jetStreamManagement()
-                                .getMessage("FULL", message.getKey())
-                                .getData())
+                assertThat(management.getMessage("FULL", message.getKey()).getData())
                         .as("message %d", message.getKey())
                         .isEqualTo(payload(message.getValue()));
             }
