@@ -14,5 +14,17 @@ export default defineConfig({
     modulePreload: { polyfill: false },
     reportCompressedSize: false,
     manifest: true,
+    rolldownOptions: {
+      output: {
+        // Without groups, a page loads up to a hundred files, most of them under 2 kB.
+        codeSplitting: {
+          groups: [
+            { name: 'start', tags: ['$initial'] },
+            { name: 'icons', test: /@tabler[\\/]icons-react/, minShareCount: 2 },
+            { name: 'common', minShareCount: 11 },
+          ],
+        },
+      },
+    },
   },
 });
