@@ -14,7 +14,7 @@ files_to_lint() {
 # $1: --check or --write.
 run_prettier() {
   (cd "$ROOT" && files_to_lint '*.ts' '*.tsx' |
-    xargs -r -d '\n' web-console/node_modules/.bin/prettier --log-level warn "$1")
+    xargs -r -d '\n' web-console/scripts/tool.sh prettier --log-level warn "$1")
 }
 
 # Each language's formatter, linter and type checker over docs/examples.
@@ -23,14 +23,15 @@ lint_examples() (
   install_clients
   install_staticcheck
   "$PENSTOCK_PYTHON" -m pip install -q --disable-pip-version-check ruff==0.17.8 mypy==2.5.0 || die "ruff and mypy could not be installed"
+  export GOGC=400
   cd "$ROOT/docs/examples" || exit
   (cd go && ! "$("$GO" env GOROOT)/bin/gofmt" -l . | grep . && "$GO" vet ./... && "$TOOL_BIN/staticcheck" ./...) ||
     die "gofmt, go vet or staticcheck found faults in the examples"
   ("$PENSTOCK_PYTHON" -m ruff format -q --no-cache --diff python && "$PENSTOCK_PYTHON" -m ruff check -q --no-cache --target-version py310 python &&
-    "$PENSTOCK_PYTHON" -m mypy --strict --cache-dir "$ROOT/target/mypy" python) || die "ruff or mypy found faults in the examples"
+    "$PENSTOCK_PYTHON" -m mypy --strict --cache-dir /dev/null python) || die "ruff or mypy found faults in the examples"
   ("$console/node_modules/.bin/prettier" --log-level warn --check javascript/*.mjs &&
     "$console/node_modules/.bin/eslint" --max-warnings 0 --config "$console/eslint.config.js" --rule 'no-console: off' javascript &&
-    "$e2e/node_modules/.bin/tsc" -p "$e2e/tsconfig.examples.json") || die "Prettier, ESLint or tsc found faults in the examples"
+    "$console/node_modules/typescript-native/bin/tsc" --checkers 1 -p "$e2e/tsconfig.examples.json") || die "Prettier, ESLint or tsc found faults in the examples"
   mvn_run -q -f "$ROOT/docs/examples/java/pom.xml" compile || die "the formatter, javac or Error Prone found faults in the examples"
   # The release archive takes docs/ as it is.
   rm -r java/target
@@ -42,7 +43,7 @@ suite_lint() {
   run_prettier --check || die "not formatted: run ./penstock fmt"
   # The console's own files are linted by its `npm test`.
   (cd "$ROOT/tests" && files_to_lint 'tests/e2e/*.ts' | sed 's|^tests/||' |
-    xargs -r -d '\n' ../web-console/node_modules/.bin/eslint --max-warnings 0 --config ../web-console/eslint.config.js) ||
+    xargs -r -d '\n' ../web-console/scripts/tool.sh eslint --max-warnings 0 --config ../web-console/eslint.config.js) ||
     die "ESLint found faults in the journeys"
   lint_examples
   say "Shell files, TypeScript files and the examples pass."

@@ -10,8 +10,8 @@ export default defineConfig({
     css: false,
     // Files share a worker's modules, because loading the console costs more than most files' tests.
     isolate: false,
-    // A larger young generation saves garbage collections.
-    execArgv: ['--max-semi-space-size=64'],
+    // A larger heap saves garbage collections.
+    execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64', '--initial-old-space-size=1024'],
     projects: [
       { extends: true, test: { name: 'pure', environment: 'node', include: ['{src,testing}/**/*.test.ts'], setupFiles: ['./testing/setup-properties.ts'], testTimeout: 300_000 } },
       {

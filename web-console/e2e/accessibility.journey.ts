@@ -1,5 +1,5 @@
-import AxeBuilder from '@axe-core/playwright';
 import { freightState } from '../testing/freight';
+import { violationsOn } from './axe';
 import { expect, test } from './console';
 import { A } from './pictured/shot';
 
@@ -10,10 +10,7 @@ test('the name of every control holds its visible text', async ({ page, url }) =
     await page.goto(url + path);
     await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
     await expect(page.getByText(/^Reading /)).toHaveCount(0);
-    const { violations } = await new AxeBuilder({ page })
-      .setLegacyMode()
-      .withRules(['label-content-name-mismatch'])
-      .analyze();
+    const violations = await violationsOn(page, { runOnly: ['label-content-name-mismatch'] });
     expect
       .soft(
         violations.flatMap((violation) => violation.nodes.map((node) => node.html)),

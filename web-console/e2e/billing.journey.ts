@@ -1,8 +1,8 @@
 import { readFile } from 'node:fs/promises';
-import AxeBuilder from '@axe-core/playwright';
 import { GOOD_STANDING } from '../testing/billing-state';
 import { freightState } from '../testing/freight';
 import { IDS } from '../testing/ids';
+import { violationsOn } from './axe';
 import { expect, test } from './console';
 import { B, O } from './pictured/billing';
 import { A } from './pictured/shot';
@@ -83,11 +83,7 @@ test.describe('an organisation that pays', () => {
       await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
       await expect(page.locator('[aria-busy=true]')).toHaveCount(0);
       const rules = { 'label-content-name-mismatch': { enabled: true } };
-      const { violations } = await new AxeBuilder({ page })
-        .setLegacyMode()
-        .include('#main')
-        .options({ rules })
-        .analyze();
+      const violations = await violationsOn(page, { rules }, '#main');
       expect
         .soft(
           violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`),

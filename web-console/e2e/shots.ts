@@ -1,11 +1,11 @@
 import { mkdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import AxeBuilder from '@axe-core/playwright';
 import type { Page } from '@playwright/test';
 import { TestingApi } from '../testing/api';
 import { freightState } from '../testing/freight';
 import { emptyState } from '../testing/seed';
 import { startServer } from '../testing/server';
+import { violationsOn } from './axe';
 import { DIST, expect, test } from './console';
 import { SHOTS } from './pictured/list';
 import type { Shot } from './pictured/shot';
@@ -20,8 +20,7 @@ const withAxe = process.env.AXE !== '0';
 
 /** What axe finds; colours alone where the same page was looked at in other colours before. */
 async function findings(page: Page, coloursOnly: boolean): Promise<string[]> {
-  const axe = new AxeBuilder({ page }).setLegacyMode();
-  const { violations } = await (coloursOnly ? axe.withRules(['color-contrast']) : axe.withTags(RULES)).analyze();
+  const violations = await violationsOn(page, { runOnly: coloursOnly ? ['color-contrast'] : { type: 'tag', values: RULES } });
   return violations.map((violation) => `${violation.id}: ${violation.nodes.map((node) => node.target.join(' ')).slice(0, 3).join(' | ')}`);
 }
 

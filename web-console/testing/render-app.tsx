@@ -11,6 +11,8 @@ import { emptyState, type TestingState } from './seed';
 
 // The machine that runs the tests may be busy; a wait ends as soon as its condition holds.
 configure({ asyncUtilTimeout: 60_000 });
+// By default each failed poll of a wait formats the whole document. setup-dom.ts prints it when a test fails.
+configure({ getElementError: (message) => new Error(message ?? undefined) });
 
 /** The whole console at a path, over a testing API that answers in place of the network. */
 export function renderApp(path: string, state: TestingState = emptyState()) {
