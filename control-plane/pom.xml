@@ -16,6 +16,7 @@
     <penstock.test.keycloak/>
     <!-- Another nats-server than the one built here, for the same tests. -->
     <penstock.test.node/>
+    <test.jvm.args>-Xms1500m -Xmn600m -XX:+EnableDynamicAgentLoading -Xshare:auto --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
   </properties>
 
   <dependencyManagement>
@@ -271,43 +272,17 @@
   </build>
 
   <profiles>
-    <!-- Suites that are named need the real Keycloak; the quick ring does not download it. -->
+    <!-- Quarkus builds an application for every test profile that JUnit discovers, even if tags exclude all its tests. -->
     <profile>
-      <id>real-keycloak</id>
+      <id>untagged-tests</id>
       <activation>
         <property>
-          <name>test.included.tags</name>
+          <name>!test.included.tags</name>
         </property>
       </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <version>3.9.0</version>
-            <executions>
-              <execution>
-                <id>keycloak</id>
-                <phase>generate-test-resources</phase>
-                <goals>
-                  <goal>copy</goal>
-                </goals>
-                <configuration>
-                  <artifactItems>
-                    <artifactItem>
-                      <groupId>org.keycloak</groupId>
-                      <artifactId>keycloak-quarkus-dist</artifactId>
-                      <version>${keycloak.version}</version>
-                      <type>zip</type>
-                    </artifactItem>
-                  </artifactItems>
-                  <outputDirectory>${project.build.directory}/keycloak</outputDirectory>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+      <properties>
+        <surefire.excludes>**/Real*Test.java,**/Keycloak*Test.java,**/*$*</surefire.excludes>
+      </properties>
     </profile>
   </profiles>
 </project>

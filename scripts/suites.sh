@@ -180,8 +180,16 @@ suite_console() { build_console; (cd "$ROOT/web-console" && npm test && npx play
 
 suite_services() {
   build_all; short_lived_nodes
-  mvn_run -Dquick -pl control-plane -Dtest.included.tags=e2e -Dtest.excluded.tags= dependency:copy@keycloak surefire:test
-  mvn_run -Dquick -pl billing,local-stack -Dtest.included.tags=e2e -Dtest.excluded.tags= surefire:test
+  e2e_tests control-plane
+  e2e_tests billing,local-stack
+}
+
+# Runs the tests tagged e2e. It names their classes, because Quarkus builds an application for every test profile that JUnit
+# discovers, even if tags exclude all its tests. $1: the modules, as A,B.
+e2e_tests() {
+  local module classes
+  classes=$(for module in ${1//,/ }; do grep -rlF '@Tag("e2e")' "$ROOT/$module/src/test/java"; done | sed 's,.*/,,' | paste -sd, -)
+  mvn_run -Dquick -pl "$1" -Dtest="$classes" -Dtest.included.tags=e2e -Dtest.excluded.tags= surefire:test
 }
 
 suite_connectors() {

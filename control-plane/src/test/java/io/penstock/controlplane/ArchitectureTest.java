@@ -9,20 +9,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import io.penstock.controlplane.testing.MainClasses;
 import jakarta.inject.Inject;
 import jakarta.inject.Qualifier;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
     private static final String ROOT = "io.penstock.controlplane";
     private static final int MAX_FILES_PER_PACKAGE = 32;
-    private static final JavaClasses CLASSES = new ClassFileImporter()
-            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .importPackages(ROOT);
+    private static final JavaClasses CLASSES = MainClasses.ALL;
 
     /** The areas, lowest first. Each may use those before it. */
     private static final List<String> LAYERS = List.of(
@@ -90,6 +91,16 @@ class ArchitectureTest {
                         .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting())))
                 .isNotEmpty()
                 .allSatisfy((name, files) -> assertThat(files).as(name).isLessThanOrEqualTo(MAX_FILES_PER_PACKAGE));
+    }
+
+    /** Without a tag, no suite would run such a test. */
+    @Test
+    void testsThatThePomExcludesByNameHaveATag() throws IOException {
+        try (Stream<Path> files = Files.walk(Path.of("src/test/java"))) {
+            assertThat(files.filter(file -> file.getFileName().toString().matches("(Real|Keycloak).*Test\\.java")))
+                    .isNotEmpty()
+                    .allSatisfy(file -> assertThat(file).content().containsPattern("(?m)^@Tag\\(\"(e2e|deploy)\"\\)"));
+        }
     }
 
     private static String[] packages(int fromLayer, int toLayer) {

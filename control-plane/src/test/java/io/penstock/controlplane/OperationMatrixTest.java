@@ -61,6 +61,11 @@ class OperationMatrixTest extends ApiTest {
             Map.entry("createBudget", Set.of("project_id")),
             Map.entry("putBudget", Set.of("project_id")));
 
+    /** For the tests whose calls are all refused or made by another tenant, and so leave it unchanged. */
+    private static Tenant sharedTenant;
+
+    private static Map<String, String> sharedIds;
+
     private final Map<String, Set<String>> foreignIds = new HashMap<>(FOREIGN_IDS);
     private final List<Operation> operations = new Contract()
             .operations().stream()
@@ -73,6 +78,17 @@ class OperationMatrixTest extends ApiTest {
     @BeforeEach
     void prepare() {
         MatrixSeeds.all().forEach(seeds -> foreignIds.putAll(seeds.idFields()));
+        if (sharedIds == null) {
+            sharedTenant = Tenant.signedUp(base, "matrix");
+            sharedIds = seeded(sharedTenant);
+        }
+        tenant = sharedTenant;
+        ids = sharedIds;
+        BillingSamples.install(bean(TestingBilling.class));
+    }
+
+    private void useOwnTenant() {
+        reset();
         tenant = Tenant.signedUp(base, "matrix");
         ids = seeded(tenant);
         BillingSamples.install(bean(TestingBilling.class));
@@ -194,6 +210,7 @@ class OperationMatrixTest extends ApiTest {
 
     @Test
     void noOddValueGivesAServerError() {
+        useOwnTenant();
         List<String> failed = new ArrayList<>();
         // Deletions come last, so that the other calls find their objects.
         operations.stream()
@@ -216,6 +233,7 @@ class OperationMatrixTest extends ApiTest {
 
     @Test
     void staleEtagIs412AndMissingOneIs428WhereItIsRequired() {
+        useOwnTenant();
         assertThat(operations.stream().filter(one -> parameters(one).contains("IfMatch")))
                 .allSatisfy(operation -> {
                     String path = path(operation, ids);
@@ -235,6 +253,7 @@ class OperationMatrixTest extends ApiTest {
 
     @Test
     void repeatWithTheSameKeyGetsTheSameAnswer() {
+        useOwnTenant();
         assertThat(operations.stream()
                         .filter(one -> parameters(one).contains("IdemKey"))
                         .filter(one -> !TESTED_ELSEWHERE.contains(one.id())))
@@ -258,6 +277,7 @@ class OperationMatrixTest extends ApiTest {
 
     @Test
     void dryRunChangesNothing() {
+        useOwnTenant();
         String events = "/v1/orgs/" + tenant.org() + "/audit-events?page[size]=500";
         JsonNode before = tenant.api().get(events).body().path("data");
         assertThat(operations.stream()
@@ -309,6 +329,7 @@ class OperationMatrixTest extends ApiTest {
 
     @Test
     void idsOfTheOtherTenantInBodiesAndCursorsAreRefused() {
+        useOwnTenant();
         Tenant other = Tenant.signedUp(base, "bodies");
         String users = other.accountPath() + "/users";
         Answer user = other.api().post(users, Map.of("name", "u", "signing_key_group_id", tenant.group()));

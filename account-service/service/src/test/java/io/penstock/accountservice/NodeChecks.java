@@ -45,17 +45,20 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What must hold between the service and a node in operator mode, whoever's node it is. */
+/** What must hold between the service and a node in operator mode, whoever's node it is. Tests share the node. */
 @SuppressWarnings("try") // close() of a client may be interrupted; the test then fails anyway
 abstract class NodeChecks {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final Duration REFUSED = Duration.ofSeconds(2);
     private static final JetStreamOptions PATIENT =
             JetStreamOptions.builder().requestTimeout(LIMIT).build();
+
+    private static TestingNatsServer node;
+    private static Path nodeFolder;
 
     @Inject
     SystemConnections system;
@@ -73,8 +76,6 @@ abstract class NodeChecks {
     ConnectionEvidence evidence;
 
     private final TestingControlPlane controlPlane = new TestingControlPlane(TestingEnvironment.statementSecret());
-    private TestingNatsServer node;
-    private Path nodeFolder;
     private String account;
 
     /** The node's executable, or empty with the reason in {@link #absence}. */
@@ -90,16 +91,19 @@ abstract class NodeChecks {
     @BeforeEach
     void startNode() throws IOException {
         assumeTrue(executable().isPresent(), absence());
-        nodeFolder = Files.createTempDirectory(TestingEnvironment.folder(), "node");
-        node = launch();
+        if (node == null) {
+            nodeFolder = Files.createTempDirectory(TestingEnvironment.folder(), "node");
+            node = launch();
+        }
         account = "acc_" + id();
         await().atMost(LIMIT).untilAsserted(() -> assertThat(brokerConnected()).isTrue());
     }
 
-    @AfterEach
-    void stopNode() {
+    @AfterAll
+    static void stopNode() {
         if (node != null) {
             node.close();
+            node = null;
         }
     }
 
@@ -249,7 +253,7 @@ abstract class NodeChecks {
                 Map.of("user_public_key", issued.text("user_public_key"), "reason", "leak"));
         String current = awaitOther(stored, old);
 
-        node.close();
+        stopNode();
         Files.writeString(stored, old);
         node = launch();
         await().atMost(LIMIT)
@@ -257,7 +261,7 @@ abstract class NodeChecks {
                         assertThat(Files.readString(resolverFile(publicKey))).isEqualTo(current));
         assertRefused(issued.text("creds"));
 
-        node.close();
+        stopNode();
         Files.delete(resolverFile(publicKey));
         node = launch();
         await().atMost(LIMIT)
@@ -348,7 +352,7 @@ abstract class NodeChecks {
 
     @Test
     void whatWasAskedWithoutANodeReachesItLater() throws Exception {
-        node.close();
+        stopNode();
         await().atMost(LIMIT).untilAsserted(() -> assertThat(brokerConnected()).isFalse());
         Answer created = controlPlane.put("/accounts/" + account, Wishes.account(1, "acme", "active"));
         assertThat(created.text("sync_state")).isEqualTo("failed");
@@ -403,7 +407,7 @@ abstract class NodeChecks {
 
     @Test
     void aNodeWithTheSystemAccountOfAnEarlierVersionGetsTheCurrentOneAndReportsChanges() throws Exception {
-        node.close();
+        stopNode();
         String earlier = QuarkusTransaction.requiringNew().call(this::storeSystemAccountWithoutAuditEvents);
         bootstrap.run();
         String current = Files.readString(TestingEnvironment.bootstrapDir().resolve("system-account.jwt"))
@@ -416,6 +420,7 @@ abstract class NodeChecks {
                 .ignoreExceptions()
                 .until(() -> this.system.all().getFirst().lookup(system).equals(List.of(current)));
         if (!publishesAuditEvents()) {
+            stopNode(); // It may still disconnect the service, which would disturb the next test.
             return;
         }
         createAccountWithWorkers();

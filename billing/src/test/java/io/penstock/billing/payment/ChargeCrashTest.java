@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** The charge dies at a transaction's start, before its commit or after it, while Stripe fails in every way it can. */
 @QuarkusTest
 class ChargeCrashTest extends PayingTest {
-    private static final int KILLS = 100;
+    private static final int KILLS = 100 / Integer.getInteger("test.sample", 1);
     private static final int MAX_RECOVERY_ROUNDS = 5;
     private static final List<Fault> FAULTS = List.of(Fault.values());
 
@@ -45,7 +45,7 @@ class ChargeCrashTest extends PayingTest {
     }
 
     @Test
-    void killedAtAHundredRandomPointsNobodyIsChargedTwiceOrNotAtAll() {
+    void killedAtRandomPointsNobodyIsChargedTwiceOrNotAtAll() {
         long seed = Long.getLong("seed", new Random().nextLong());
         Random random = new Random(seed);
         List<Long> amounts = new ArrayList<>(List.of(1000L));

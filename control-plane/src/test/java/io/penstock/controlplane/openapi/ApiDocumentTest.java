@@ -3,8 +3,7 @@ package io.penstock.controlplane.openapi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
+import io.penstock.controlplane.testing.MainClasses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,12 +16,8 @@ class ApiDocumentTest {
 
     @Test
     void committedDocumentIsUpToDate() throws IOException {
-        List<Class<?>> classes = new ClassFileImporter()
-                        .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-                        .importPackages("io.penstock.controlplane")
-                        .stream()
-                        .<Class<?>>map(JavaClass::reflect)
-                        .toList();
+        List<Class<?>> classes =
+                MainClasses.ALL.stream().<Class<?>>map(JavaClass::reflect).toList();
         String generated = new ApiDocument(FOLDER, classes).text();
         Path committed = FOLDER.resolve("openapi.json");
         if (Boolean.getBoolean("api.write")) {

@@ -9,21 +9,27 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The OpenAPI document, and whether an answer keeps to it. Knows the part of JSON Schema that the document uses. */
 public final class Contract {
-    private final JsonNode document;
+    private static final JsonNode DOCUMENT = read();
+    private static final List<Operation> OPERATIONS = readOperations();
+    private static final Map<String, Pattern> PATHS = DOCUMENT.path("paths")
+            .propertyStream()
+            .collect(Collectors.toMap(
+                    Map.Entry::getKey, path -> Pattern.compile(path.getKey().replaceAll("\\{\\w+}", "[^/]+"))));
 
-    public Contract() {
+    private static JsonNode read() {
         try (InputStream in = Contract.class.getResourceAsStream("/openapi/openapi.json")) {
-            document = new ObjectMapper().readTree(in);
+            return new ObjectMapper().readTree(in);
         } catch (IOException unreadable) {
             throw new UncheckedIOException(unreadable);
         }
     }
 
     public JsonNode document() {
-        return document;
+        return DOCUMENT;
     }
 
     /** An operation of the document. */
@@ -61,8 +67,12 @@ public final class Contract {
     }
 
     public List<Operation> operations() {
+        return OPERATIONS;
+    }
+
+    private static List<Operation> readOperations() {
         List<Operation> out = new ArrayList<>();
-        for (Map.Entry<String, JsonNode> path : document.path("paths").properties()) {
+        for (Map.Entry<String, JsonNode> path : DOCUMENT.path("paths").properties()) {
             for (Map.Entry<String, JsonNode> method : path.getValue().properties()) {
                 if (method.getValue().has("x-planned")) {
                     continue;
@@ -71,14 +81,14 @@ public final class Contract {
                         method.getKey().toUpperCase(java.util.Locale.ROOT), path.getKey(), method.getValue()));
             }
         }
-        return out;
+        return List.copyOf(out);
     }
 
     public Operation operation(String method, String path) {
         String plain = path.replaceAll("\\?.*", "");
         return operations().stream()
                 .filter(operation -> operation.method().equals(method))
-                .filter(operation -> Pattern.matches(operation.path().replaceAll("\\{\\w+}", "[^/]+"), plain))
+                .filter(operation -> PATHS.get(operation.path()).matcher(plain).matches())
                 .min(java.util.Comparator.comparingInt(
                         operation -> operation.path().contains("{") ? 1 : 0))
                 .orElseThrow(() -> new AssertionError(method + " " + plain + " is not in the document"));
@@ -107,11 +117,11 @@ public final class Contract {
     }
 
     public JsonNode schema(String name) {
-        return document.path("components").path("schemas").path(name);
+        return DOCUMENT.path("components").path("schemas").path(name);
     }
 
     JsonNode resolve(JsonNode node) {
-        return node.has("$ref") ? document.at(node.get("$ref").asText().substring(1)) : node;
+        return node.has("$ref") ? DOCUMENT.at(node.get("$ref").asText().substring(1)) : node;
     }
 
     private void check(JsonNode given, JsonNode value, String at, List<String> wrong) {

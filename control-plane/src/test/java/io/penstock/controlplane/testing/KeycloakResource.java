@@ -2,25 +2,27 @@ package io.penstock.controlplane.testing;
 
 import io.penstock.claims.TestingNatsServer;
 import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
+import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 
 /**
- * A real Keycloak with our realm and theme, from the distribution that the build put into `target/keycloak`. With the system
+ * A real Keycloak with our realm and theme, from the same build as the local stack uses. With the system
  * property `penstock.test.keycloak` (a URL) one that runs already is taken, made for the public port 18080.
  */
 public final class KeycloakResource implements QuarkusTestResourceLifecycleManager {
@@ -32,6 +34,7 @@ public final class KeycloakResource implements QuarkusTestResourceLifecycleManag
     private static final Duration PATIENCE = Duration.ofMinutes(10);
 
     private Path home;
+    private EmbeddedPostgres database;
     private Process process;
 
     @Override
@@ -56,12 +59,17 @@ public final class KeycloakResource implements QuarkusTestResourceLifecycleManag
 
     private String launch(int publicPort) {
         try {
-            home = unpacked();
+            Path built = sharedBuild();
+            home = Files.createTempDirectory("penstock-keycloak");
+            copy(built.resolve("bin"), home.resolve("bin"));
+            copy(built.resolve("conf"), home.resolve("conf"));
+            Files.createDirectory(home.resolve("providers"));
+            Files.createSymbolicLink(home.resolve("lib"), built.resolve("lib"));
             Path sources = Path.of("src/main/keycloak");
             Files.createDirectories(home.resolve("data/import"));
             Files.copy(sources.resolve("penstock-realm.json"), home.resolve("data/import/penstock-realm.json"));
             copy(sources.resolve("theme/penstock"), home.resolve("themes/penstock"));
-            run(publicPort, "build", "--db=dev-file", "--health-enabled=true").waitFor(5, TimeUnit.MINUTES);
+            database = EmbeddedPostgres.builder().setPGStartupWait(PATIENCE).start();
             int port = freePort();
             int management = freePort();
             String url = "http://127.0.0.1:" + port;
@@ -75,9 +83,17 @@ public final class KeycloakResource implements QuarkusTestResourceLifecycleManag
                     "--http-port=" + port,
                     "--http-management-port=" + management,
                     "--hostname=" + url,
+                    "--db-url=jdbc:postgresql://127.0.0.1:" + database.getPort() + "/postgres",
+                    "--db-username=postgres",
+                    "--spi-connections-liquibase--quarkus--index-creation-threshold=0",
                     "--cache=local");
             URI ready = URI.create("http://127.0.0.1:" + management + "/health/ready");
-            Await.until(PATIENCE, () -> isUp(ready) ? ready : null);
+            try (HttpClient http = HttpClient.newHttpClient()) {
+                Await.until(PATIENCE, () -> !process.isAlive() || isUp(http, ready) ? ready : null);
+            }
+            if (!process.isAlive()) {
+                throw new IOException(Files.readString(home.resolve("start.log")));
+            }
             return url;
         } catch (IOException failed) {
             throw new UncheckedIOException("Keycloak does not start", failed);
@@ -87,13 +103,22 @@ public final class KeycloakResource implements QuarkusTestResourceLifecycleManag
         }
     }
 
-    private Process run(int publicPort, String... arguments) throws IOException {
-        List<String> command = Stream.concat(
-                        Stream.of("bash", home.resolve("bin/kc.sh").toString()), Stream.of(arguments))
-                .toList();
-        ProcessBuilder builder = new ProcessBuilder(command)
+    private static ProcessBuilder kc(Path folder, String verb, List<String> options) {
+        ProcessBuilder builder = new ProcessBuilder(
+                        "bash", folder.resolve("bin/kc.sh").toString(), verb)
                 .redirectErrorStream(true)
-                .redirectOutput(home.resolve(arguments[0] + ".log").toFile());
+                .redirectOutput(folder.resolve(verb + ".log").toFile());
+        builder.command().addAll(options);
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment()
+                .put(
+                        "JAVA_OPTS",
+                        "-Xms64m -Xmx384m -XX:+UseSerialGC -XX:MaxMetaspaceSize=256m -XX:TieredStopAtLevel=1");
+        return builder;
+    }
+
+    private Process run(int publicPort, String verb, String... options) throws IOException {
+        ProcessBuilder builder = kc(home, verb, List.of(options));
         builder.environment()
                 .putAll(Map.of(
                         "PENSTOCK_PUBLIC_URL",
@@ -101,36 +126,45 @@ public final class KeycloakResource implements QuarkusTestResourceLifecycleManag
                         "PENSTOCK_CONSOLE_CLIENT_SECRET",
                         CONSOLE_SECRET,
                         "PENSTOCK_CONTROL_PLANE_CLIENT_SECRET",
-                        CONTROL_PLANE_SECRET,
-                        "JAVA_HOME",
-                        System.getProperty("java.home"),
-                        "JAVA_OPTS",
-                        "-Xms64m -Xmx384m -XX:+UseSerialGC -XX:MaxMetaspaceSize=256m -XX:TieredStopAtLevel=1"));
+                        CONTROL_PLANE_SECRET));
         builder.environment().put("KC_BOOTSTRAP_ADMIN_USERNAME", ADMIN);
         builder.environment().put("KC_BOOTSTRAP_ADMIN_PASSWORD", ADMIN);
         return builder.start();
     }
 
-    private static Path unpacked() throws IOException {
-        Path target = Files.createTempDirectory("penstock-keycloak");
-        Path zip;
-        try (Stream<Path> found = Files.list(Path.of("target/keycloak"))) {
-            zip = found.filter(path -> path.toString().endsWith(".zip"))
+    /** Uses the folder, lock and marker of the local stack's KeycloakInstallation, so that only the first of them builds. */
+    private static Path sharedBuild() throws IOException, InterruptedException {
+        Path unpacked = Path.of("../local-stack/target/keycloak").toRealPath();
+        Path distribution;
+        try (Stream<Path> found = Files.list(unpacked)) {
+            distribution = found.filter(path -> path.getFileName().toString().startsWith("keycloak-"))
                     .findFirst()
-                    .orElseThrow(() -> new IOException("target/keycloak holds no distribution"));
+                    .orElseThrow(() -> new IOException("there is no distribution in " + unpacked));
         }
-        try (ZipInputStream in = new ZipInputStream(Files.newInputStream(zip))) {
-            for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
-                String name = entry.getName().replaceFirst("^[^/]+/", "");
-                Path file = target.resolve(name).normalize();
-                if (entry.isDirectory() || !file.startsWith(target)) {
-                    continue;
+        List<String> options = Files.readAllLines(Path.of("../deploy/packaging/keycloak-build-options"));
+        Path built =
+                unpacked.resolveSibling(distribution.getFileName() + "-" + Integer.toHexString(options.hashCode()));
+        try (FileChannel lock =
+                FileChannel.open(Path.of(built + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            lock.lock();
+            if (!Files.exists(built.resolve(".built"))) {
+                remove(Files.createDirectories(built));
+                copy(distribution, built);
+                if (kc(built, "build", options).start().waitFor() != 0) {
+                    throw new IOException(Files.readString(built.resolve("build.log")));
                 }
-                Files.createDirectories(file.getParent());
-                Files.copy(in, file);
+                Files.createFile(built.resolve(".built"));
             }
         }
-        return target;
+        return built;
+    }
+
+    private static void remove(Path folder) throws IOException {
+        try (Stream<Path> files = Files.walk(folder)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.deleteIfExists(file);
+            }
+        }
     }
 
     private static void copy(Path from, Path to) throws IOException {
@@ -138,13 +172,13 @@ public final class KeycloakResource implements QuarkusTestResourceLifecycleManag
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Path target = to.resolve(from.relativize(file).toString());
                 Files.createDirectories(target.getParent());
-                Files.copy(file, target);
+                Files.copy(file, target, StandardCopyOption.COPY_ATTRIBUTES);
             }
         }
     }
 
-    private static boolean isUp(URI ready) {
-        try (HttpClient http = HttpClient.newHttpClient()) {
+    private static boolean isUp(HttpClient http, URI ready) {
+        try {
             HttpRequest request = HttpRequest.newBuilder(ready)
                     .timeout(Duration.ofSeconds(30))
                     .build();
@@ -172,14 +206,10 @@ public final class KeycloakResource implements QuarkusTestResourceLifecycleManag
         }
         try {
             end();
+            database.close();
+            remove(home);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
-            return;
-        }
-        try (Stream<Path> files = Files.walk(home)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }

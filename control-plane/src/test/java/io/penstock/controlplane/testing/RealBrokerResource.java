@@ -104,6 +104,8 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
                         Path.of(System.getProperty("java.home"), "bin/java").toString(),
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
+                        "-XX:MetaspaceSize=192m",
+                        "-Xms192m",
                         "-Xmx192m",
                         "-jar",
                         jar.toString())
