@@ -76,8 +76,10 @@ provider_docs() {
 # back, and so would most inlining. Long chaos and benchmarks run nodes as they are shipped.
 short_lived_nodes() {
   export PENSTOCK_BROKER=${PENSTOCK_BROKER:-$SERVER_DIST/nats-server}
-  export PENSTOCK_JAVA_OPTS="-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=10 ${PENSTOCK_JAVA_OPTS:-}"
-  export PENSTOCK_CONNECTORS_RUNNER_JAVA_OPTS=${PENSTOCK_CONNECTORS_RUNNER_JAVA_OPTS:--XX:TieredStopAtLevel=1}
+  # Bytecode is verified in the unit tests. At its own address, the start-up cache is mapped without being rewritten.
+  local flags="-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=10 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:ArchiveRelocationMode=0"
+  export PENSTOCK_JAVA_OPTS="$flags ${PENSTOCK_JAVA_OPTS:-}"
+  export PENSTOCK_CONNECTORS_RUNNER_JAVA_OPTS=${PENSTOCK_CONNECTORS_RUNNER_JAVA_OPTS:-$flags}
 }
 
 # Trades memory for processor time in Maven, the tests, the services and Keycloak. Our own classes are still verified.
@@ -132,10 +134,17 @@ acceptance() {
   (cd "$ROOT/terraform" && TF_ACC=1 TF_ACC_TERRAFORM_PATH=$terraform "$GO" test -vet=off -count=1 -timeout 60m -parallel 4 "$@" ./acceptance/...)
 }
 
+# The modules whose tests name the tag $1, separated by commas. Maven would load every test class of the others to find none.
+tagged_modules() {
+  (cd "$ROOT" && grep -rlF --include='*.java' --exclude-dir={target,node_modules} "Tag(\"$1\")" -- */) |
+    sed -n 's|/src/test/java/.*||p' | sort -u | paste -sd, -
+}
+
 # They wait for processes most of the time: two classes at a time.
 suite_wire() {
   short_lived_nodes; install_go_tools; need_installed
-  mvn_run --fail-at-end -Dquick -DforkCount=2 -Dtest.included.tags=wire -Dtest.excluded.tags="faults${GATE:+,long}" surefire:test
+  mvn_run --fail-at-end -Dquick -DforkCount=2 -Dtest.included.tags=wire -Dtest.excluded.tags="faults${GATE:+,long}" \
+    -pl "$(tagged_modules wire)" surefire:test
 }
 
 # Runs fewer cycles than the tests' defaults to keep the gate short; each run has a new random seed.
@@ -145,7 +154,7 @@ suite_faults() {
   short_lived_nodes; install_go_tools; install_fault_tools; need_installed; need_maven
   [ "$(id -u)" != 0 ] || apart="unshare -m --propagation private"
   (cd "$ROOT" && $apart "$MAVEN" -B --fail-at-end -Dquick -DforkCount=2 -Dtest.included.tags=faults -Dtest.excluded.tags=bench \
-    -Dpenstock.crash.cycles=8 -Dpenstock.flips=10 -Dpenstock.chaos.seconds=15 surefire:test)
+    -Dpenstock.crash.cycles=8 -Dpenstock.flips=10 -Dpenstock.chaos.seconds=15 -pl "$(tagged_modules faults)" surefire:test)
 }
 
 # Short runs: what they draw differs each time. The long ones are ./penstock chaos cluster.
