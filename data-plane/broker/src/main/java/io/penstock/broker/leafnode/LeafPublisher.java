@@ -113,7 +113,7 @@ final class LeafPublisher {
         try {
             describe(input, message);
             if (isPermitted(message)
-                    && !MqttCopies.isSentToDevice(message)
+                    && !MqttCopies.isCopyOfSendRequest(message)
                     && (!MessageTraces.mayAsk(message) || startTrace(message))
                     && map(message)
                     && readReply(message)

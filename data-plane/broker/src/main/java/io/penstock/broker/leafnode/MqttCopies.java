@@ -14,14 +14,14 @@ final class MqttCopies {
     private MqttCopies() {}
 
     /** Whether it is the copy of a {@code $MQTT.send.} request. Each Penstock gets the request and makes its own. */
-    static boolean isSentToDevice(Envelope message) {
+    static boolean isCopyOfSendRequest(Envelope message) {
         Slice headers = message.content().headers();
         return headers.startsWith(SENT) && headers.text().startsWith(MqttHeaders.localStart(message.route()));
     }
 
     /** A nats-server needs the copy of a request, unless it is the hub that passed the request to all its leaves. */
     static boolean staysHere(Envelope message, LinkTerms link) {
-        return isSentToDevice(message)
+        return isCopyOfSendRequest(message)
                 && (link.peerIsPenstock()
                         || (link.spoke() && has(message.content().headers().text(), MqttHeaders.FROM_HUB)));
     }
