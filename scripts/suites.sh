@@ -82,7 +82,7 @@ short_lived_nodes() {
   export PENSTOCK_CONNECTORS_RUNNER_JAVA_OPTS=${PENSTOCK_CONNECTORS_RUNNER_JAVA_OPTS:-$flags}
 }
 
-# Trades memory for processor time in Maven, the tests, the services and Keycloak. Our own classes are still verified.
+# Trades memory for processor time in Maven, the tests, the services and Keycloak. Tests and services still verify bytecode.
 tune_jvms() {
   local pages= heap="-Xms256m -XX:MetaspaceSize=192m" unverified="-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote"
   # With any other setting, the JVM has huge pages already or warns that it cannot get them.

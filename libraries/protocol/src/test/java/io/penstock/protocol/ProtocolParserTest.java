@@ -185,7 +185,7 @@ class ProtocolParserTest {
 
     @Test
     @Tag("faults")
-    void survivesAMillionMutatedInputs() {
+    void survivesManyMutatedInputs() {
         fuzz(new SplittableRandom().nextLong(), 1_000_000 / Integer.getInteger("test.sample", 1));
     }
 
