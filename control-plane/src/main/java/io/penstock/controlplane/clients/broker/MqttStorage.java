@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.support.problem.ProblemException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -36,6 +37,19 @@ public final class MqttStorage {
 
     public List<JsonNode> infos() {
         return MqttStreams.NAMES.stream().flatMap(name -> info(name).stream()).toList();
+    }
+
+    /** As {@link #infos}, with the copies that other regions made while they were cut off. */
+    public List<JsonNode> infosInAllRegions() {
+        List<JsonNode> all = new ArrayList<>();
+        for (JsonNode info : infos()) {
+            all.add(info);
+            String name = info.at("/config/name").asText();
+            for (String region : StreamPlace.namesakes(info)) {
+                new MqttStorage(jetStream.in(region), account).info(name).ifPresent(all::add);
+            }
+        }
+        return all;
     }
 
     /** The counts of sessions and dropped messages, and the state of the {@code retained} stream; a missing node before first use. */

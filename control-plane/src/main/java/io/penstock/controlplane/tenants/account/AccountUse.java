@@ -134,7 +134,7 @@ public class AccountUse {
     private List<JsonNode> streams(String accountId) {
         try {
             List<JsonNode> all = new ArrayList<>(jetStream.streams(accountId, null));
-            all.addAll(new MqttStorage(jetStream, accountId).infos());
+            all.addAll(new MqttStorage(jetStream, accountId).infosInAllRegions());
             return all;
         } catch (ProblemException refused) {
             if (Integer.valueOf(10039).equals(refused.params().get("err_code"))) {

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,14 +44,30 @@ class RegionalListTest {
         assertThat(broker.asked).endsWith("$JS.region-west.API.STREAM.DELETE.A", "$JS.API.STREAM.DELETE.A");
     }
 
+    @Test
+    void anMqttStreamThatTwoRegionsHaveIsReadInBoth() {
+        String queue = """
+                {"config":{"name":"%s"},"state":{"bytes":%d},"conflicts":[{"region":"%s","kind":"name"}]}""";
+        String request = "API.STREAM.INFO." + MqttStreams.QUEUE;
+        broker.answer = """
+                {"error":{"code":404,"err_code":10059,"description":"stream not found"}}""";
+        broker.answers.put("$JS." + request, queue.formatted(MqttStreams.QUEUE, 100, "west"));
+        broker.answers.put("$JS.region-west." + request, queue.formatted(MqttStreams.QUEUE, 20, "east"));
+
+        assertThat(new MqttStorage(jetStream, "acct").infosInAllRegions())
+                .extracting(info -> info.at("/state/bytes").asLong())
+                .containsExactly(100L, 20L);
+    }
+
     private static final class TestingAnswers implements Broker {
         private final List<String> asked = new ArrayList<>();
+        private final Map<String, String> answers = new HashMap<>();
         private String answer;
 
         @Override
         public Reply request(String accountId, String subject, byte[] payload) {
             asked.add(subject);
-            return new Reply(Map.of(), answer.getBytes(UTF_8));
+            return new Reply(Map.of(), answers.getOrDefault(subject, answer).getBytes(UTF_8));
         }
 
         @Override
