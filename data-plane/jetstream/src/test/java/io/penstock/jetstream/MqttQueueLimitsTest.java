@@ -8,6 +8,7 @@ import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.mqtt.port.Queued;
 import io.penstock.broker.mqtt.port.Result;
+import io.penstock.consensus.link.VersionRange;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.config.MqttStreamConfigs;
 import io.penstock.jetstream.state.StreamMachine;
@@ -234,6 +235,32 @@ class MqttQueueLimitsTest {
         assertThat(queue.mqtt().dropped(MqttDrop.QUEUE_FULL)
                         + queue.store().state().messages())
                 .isEqualTo(60);
+    }
+
+    @Test
+    void aFullAccountRefusesInsteadOfDroppingUntilEveryNodeKnowsTheDiscardRecord() {
+        TestingMembers cluster = new TestingMembers(7, 3, 3, "");
+        cluster.nodes.version("n3", VersionRange.MQTT);
+        cluster.awaitGroups(3);
+        var hosts = cluster.members.get("n1").host.hosts();
+        leave(new TestingAttachment(hosts, cluster.nodes::run, "absent"));
+        publisher = new TestingAttachment(hosts, cluster.nodes::run, "publisher");
+        fill(60);
+        cluster.create("S", 3, "\"max_bytes\":120000");
+        cluster.limit(storage(480_000, true));
+        cluster.nodes.run(5 * SECOND);
+
+        assertThat(publish("t", KILOBYTE, 1)).isNull();
+        assertThat(leader(cluster).machine().store().state().messages()).isEqualTo(60);
+
+        cluster.crash("n3", false);
+        cluster.nodes.version("n3", VersionRange.STATE_PARTS);
+        cluster.restart("n3");
+        cluster.nodes.run(20 * SECOND);
+
+        assertThat(leader(cluster).machine().store().bytes()).isBetween(28_000L, 30_000L);
+        publisher = new TestingAttachment(hosts, cluster.nodes::run, "publisher");
+        assertThat(publish("t", KILOBYTE, 1)).isNotNull();
     }
 
     @Test
