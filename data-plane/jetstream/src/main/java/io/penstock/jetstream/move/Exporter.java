@@ -82,7 +82,7 @@ public final class Exporter {
         StreamMachine machine = stream.machine();
         return question.kind() == PeerQuestion.Kind.REST
                 ? encode(machine)
-                : answers.part(StreamCopy.restKey(machine), question.number(), () -> encode(machine));
+                : answers.part(StreamCopy.stateKey(machine), question.number(), () -> encode(machine));
     }
 
     private CompletionStage<byte[]> encode(StreamMachine stream) {

@@ -43,8 +43,8 @@ public final class StreamCopy {
         out.block(message.headers()).block(message.payload());
     }
 
-    /** Differs between any two rests of fenced streams in one group. */
-    public static String restKey(StreamMachine stream) {
+    /** Identifies the state of a fenced stream within its group. The key changes when that state does. */
+    public static String stateKey(StreamMachine stream) {
         return stream.id() + " " + stream.placement().fencedBy() + " " + stream.version() + " "
                 + stream.lost().count();
     }
