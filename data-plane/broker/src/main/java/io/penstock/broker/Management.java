@@ -32,9 +32,11 @@ public final class Management {
      * must not lead the control plane's data there. A service reply continues to any subject that the requester chose.
      */
     public static boolean isPrivileged(String subject) {
-        return subject.startsWith("$JS.")
-                || subject.startsWith("$SYS.")
-                || subject.startsWith("_R_.")
-                || isInbox(subject);
+        return isApi(subject) || subject.startsWith("_R_.") || isInbox(subject);
+    }
+
+    /** Whether a message on this subject counts as the control plane's request when its reply is a management inbox. */
+    public static boolean isApi(String subject) {
+        return subject.startsWith("$JS.") || subject.startsWith("$SYS.");
     }
 }

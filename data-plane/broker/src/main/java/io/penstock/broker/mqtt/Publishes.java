@@ -1,6 +1,7 @@
 package io.penstock.broker.mqtt;
 
 import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.penstock.broker.Management;
 import io.penstock.broker.client.Publisher;
 import io.penstock.broker.client.UserConnection;
 import io.penstock.broker.internal.ReadPause;
@@ -292,9 +293,7 @@ final class Publishes {
 
     /** On an API subject, the reserved reply would make the message pass for a request of the control plane. */
     private boolean hasStream(String subject, Queued queued) {
-        return !subject.startsWith("$JS.")
-                && !subject.startsWith("$SYS.")
-                && ((queued != null && queued.hasStream()) || session.hasStream(subject));
+        return !Management.isApi(subject) && ((queued != null && queued.hasStream()) || session.hasStream(subject));
     }
 
     private void stored(Pending pending, Refusal refusal) {

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.mqtt.leader;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import io.penstock.broker.Management;
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.broker.routing.ManagementSubjects;
 import io.penstock.jetstream.account.Advisories;
@@ -86,7 +87,7 @@ final class LiveCopies {
     /** @param done gets null if the stream has stored the message or no stream takes it; may run before this returns */
     void route(MqttMessage message, boolean queued, Consumer<ApiError> done) {
         // On an API subject, the reserved reply would make the message pass for a request of the control plane.
-        if (message.subject().startsWith("$JS.") || message.subject().startsWith("$SYS.")) {
+        if (Management.isApi(message.subject())) {
             queue.route(message, queued, null);
             done.accept(null);
             return;
