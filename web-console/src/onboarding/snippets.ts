@@ -104,7 +104,7 @@ function java(act: Act, s: SnippetInput): string {
     ...(act === 'publish' && s.stream ? ['io.nats.client.api.PublishAck'] : []),
     ...(act === 'kv' ? ['io.nats.client.api.KeyValueConfiguration'] : []),
     ...(act === 'object' ? ['io.nats.client.api.ObjectStoreConfiguration'] : []),
-    ...(body.includes('Duration') ? ['java.time.Duration'] : []),
+    'java.time.Duration',
   ];
   return `${needs.map((name) => `import ${name};`).join('\n')}
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -115,6 +115,7 @@ public class Main {
         .server("${s.url}")
         .authHandler(Nats.credentials("./${s.creds}"))
         .connectionName("${s.user}")
+        .connectionTimeout(Duration.ofSeconds(10))
         .build();
     try (Connection nc = Nats.connect(options)) {
 ${body}

@@ -12,6 +12,8 @@ lame_duck_duration: "{{ $broker.lameDuck.durationSeconds }}s"
 ping_interval: "{{ $broker.pingIntervalSeconds }}s"
 # The largest payload that a plan allows. Each account has its own limit.
 max_payload: 8MB
+# A Java client with little processor time needs several seconds for its first login.
+authorization { timeout: {{ max 10 (add1 $broker.tlsTimeoutSeconds) }} }
 
 # Tenants get the first certificate. The services ask for the second by its name.
 tls {

@@ -10,6 +10,7 @@ import io.nats.client.Options;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.RealBrokerProfile;
 import io.penstock.controlplane.testing.RealBrokerResource;
+import io.penstock.controlplane.testing.RealClient;
 import io.penstock.controlplane.testing.Tenant;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -41,6 +42,7 @@ class RealListingTest extends PlanTest {
         client = Nats.connect(new Options.Builder()
                 .server(RealBrokerResource.nodeUrl())
                 .supportUTF8Subjects()
+                .connectionTimeout(RealClient.PATIENCE)
                 .authHandler(Nats.staticCredentials(creds.getBytes(StandardCharsets.UTF_8)))
                 .build());
     }

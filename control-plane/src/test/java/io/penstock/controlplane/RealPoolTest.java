@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Connection;
-import io.nats.client.Nats;
 import io.nats.client.Subscription;
 import io.penstock.claims.JwtDecoder;
 import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.RealBrokerProfile;
 import io.penstock.controlplane.testing.RealBrokerResource;
+import io.penstock.controlplane.testing.RealClient;
 import io.penstock.controlplane.testing.Tenant;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -83,10 +83,7 @@ class RealPoolTest extends PlanTest {
     @Test
     void rateSetThroughTheApiSlowsAConnectedClientAndDropsNothing() throws Exception {
         Tenant tenant = Tenant.signedUp(base, "real-slowed");
-        String creds = tenant.api()
-                .post(tenant.accountPath() + "/credentials", Map.of("name", "app"), "Idempotency-Key", "k")
-                .text("creds");
-        Connection client = Nats.connect(RealBrokerResource.nodeUrl(), Nats.staticCredentials(creds.getBytes(UTF_8)));
+        Connection client = RealClient.of(tenant).connection();
         try {
             Subscription advisories = client.subscribe("$PENSTOCK.ADVISORY.RATE_LIMITED");
             Subscription received = client.subscribe("a");

@@ -2,6 +2,7 @@ package example;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nats.client.AuthHandler;
 import io.nats.client.Connection;
 import io.nats.client.JetStream;
 import io.nats.client.JetStreamApiException;
@@ -23,9 +24,12 @@ public final class Publisher {
     private Publisher() {}
 
     public static void main(String[] args) throws Exception {
+        AuthHandler credentials = Nats.credentials(System.getenv("NATS_CREDS"));
+        // The first signature loads the crypto library, which can outlast the login timeout on a busy machine.
+        credentials.sign(new byte[0]);
         Connection connection = Nats.connect(Options.builder()
                 .server(System.getenv("NATS_URL"))
-                .authHandler(Nats.credentials(System.getenv("NATS_CREDS")))
+                .authHandler(credentials)
                 .connectionTimeout(Duration.ofSeconds(10))
                 .maxReconnects(-1)
                 .build());

@@ -2,6 +2,7 @@ package example;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.nats.client.AuthHandler;
 import io.nats.client.Connection;
 import io.nats.client.ConsumeOptions;
 import io.nats.client.Message;
@@ -14,9 +15,12 @@ public final class Worker {
     private Worker() {}
 
     public static void main(String[] args) throws Exception {
+        AuthHandler credentials = Nats.credentials(System.getenv("NATS_CREDS"));
+        // The first signature loads the crypto library, which can outlast the login timeout on a busy machine.
+        credentials.sign(new byte[0]);
         Connection connection = Nats.connect(Options.builder()
                 .server(System.getenv("NATS_URL"))
-                .authHandler(Nats.credentials(System.getenv("NATS_CREDS")))
+                .authHandler(credentials)
                 .connectionTimeout(Duration.ofSeconds(10))
                 .maxReconnects(-1)
                 .build());

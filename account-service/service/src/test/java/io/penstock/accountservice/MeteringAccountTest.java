@@ -170,6 +170,7 @@ class MeteringAccountTest {
                 %s
                 %s
                 resolver: { type: full, dir: "%s" }
+                authorization { timeout: 60 }
                 jetstream: { store_dir: "%s" }
                 """.formatted(
                                 file("operator.conf"),

@@ -575,6 +575,7 @@ abstract class NodeChecks {
                 executable().orElseThrow(), TestingEnvironment.nodePort(), nodeFolder, """
                 server_name: n1
                 include ./%s
+                authorization { timeout: 60 }
                 resolver: { type: full, dir: "%s", allow_delete: true, interval: "2m" }
                 jetstream: { store_dir: "%s" }
                 """.formatted(

@@ -117,6 +117,7 @@ class ReferenceClusterTest {
         return TestingNatsServer.start(TestingNatsServer.referenceServer().orElseThrow(), port, home, """
                 server_name: %s
                 include ./operator.conf
+                authorization { timeout: 60 }
                 resolver: { type: full, dir: "%s", allow_delete: true, interval: "10m" }
                 cluster: { name: c1, listen: "127.0.0.1:%d", routes: ["nats://127.0.0.1:%d"] }
                 """.formatted(

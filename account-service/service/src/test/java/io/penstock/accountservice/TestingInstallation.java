@@ -121,6 +121,7 @@ final class TestingInstallation implements AutoCloseable {
         Path configuration = Files.writeString(folder.resolve("node.conf"), """
                 listen: "127.0.0.1:%d"
                 include "trust/operator.conf"
+                authorization { timeout: 60 }
                 resolver { type: full, dir: "%s", allow_delete: true }
                 jetstream { store_dir: "%s" }
                 """.formatted(

@@ -12,6 +12,7 @@ import io.nats.client.PullSubscribeOptions;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
+import io.penstock.support.nats.ClientCrypto;
 import io.penstock.support.tls.OutgoingTls;
 import java.io.IOException;
 import java.time.Clock;
@@ -164,6 +165,7 @@ final class UsageConsumer implements AutoCloseable {
     }
 
     private Options options() {
+        ClientCrypto.load();
         return tls.nats(Options.builder(), urls)
                 .connectionName("penstock billing")
                 .authHandler(Nats.staticCredentials(

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.nats.client.Connection;
 import io.nats.client.NKey;
 import io.nats.client.Nats;
+import io.nats.client.Options;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StreamConfiguration;
 import io.penstock.claims.TestingNatsServer;
@@ -81,7 +82,7 @@ class UsageConsumerTest {
             accountServiceUp.set(true);
 
             try (TestingNatsServer node = startNode(port);
-                    Connection client = Nats.connect(node.url())) {
+                    Connection client = connect(node)) {
                 createStream(client);
                 List<String> sent = publish(client, 0, 50);
                 await().atMost(LIMIT).until(() -> sink.failures.get() > 0);
@@ -96,7 +97,7 @@ class UsageConsumerTest {
             }
 
             try (TestingNatsServer node = startNode(port);
-                    Connection client = Nats.connect(node.url())) {
+                    Connection client = connect(node)) {
                 int issued = credentialsIssued.get();
                 await().atMost(LIMIT).until(() -> credentialsIssued.get() > issued);
                 List<String> sent = publish(client, 50, 55);
@@ -128,6 +129,13 @@ class UsageConsumerTest {
         await().atMost(LIMIT)
                 .ignoreExceptions()
                 .until(() -> client.jetStreamManagement().addStream(stream) != null);
+    }
+
+    private static Connection connect(TestingNatsServer node) throws Exception {
+        return Nats.connect(Options.builder()
+                .server(node.url())
+                .connectionTimeout(Duration.ofSeconds(10))
+                .build());
     }
 
     private static List<String> publish(Connection client, int from, int to) {

@@ -135,6 +135,7 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
         return TestingNatsServer.start(
                 node, nodePort, folder, """
                 include "bootstrap/operator.conf"
+                authorization { timeout: 60 }
                 resolver { type: full, dir: "%s", allow_delete: true }
                 jetstream { store_dir: "%s", max_file_store: 1TB, max_memory_store: 64GB }
                 %s

@@ -38,7 +38,6 @@ class ManyAccountsWireTest {
     static void form() throws Exception {
         identities = new TestingIdentities(directory);
         nodes = new TestingNodes(directory, NODES, identities, null);
-        nodes.configure("authorization { timeout: 60 }");
         nodes.startAll();
         system = connect("sys", 0);
         push("first");

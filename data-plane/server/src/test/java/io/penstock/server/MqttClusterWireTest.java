@@ -59,7 +59,7 @@ class MqttClusterWireTest extends MqttCases {
         identities = new TestingIdentities(directory);
         token = identities.bearer(NKeyPair.generate(KeyType.USER, RANDOM));
         nodes = new TestingNodes(directory, NODES, identities, null);
-        nodes.configure("mqtt { listen: \"127.0.0.1:-1\", js_api_timeout: \"30s\", authorization { timeout: 60 } }");
+        nodes.configure("mqtt { listen: \"127.0.0.1:-1\", js_api_timeout: \"30s\" }");
         nodes.startAll();
         awaitHealthy();
         push(identities.accountJwt());

@@ -158,6 +158,7 @@ final class TestingNodes implements AutoCloseable {
                 server_tags: ["az:%s"]
                 listen: "127.0.0.1:%d"
                 http: "127.0.0.1:-1"
+                authorization { timeout: 60 }
                 jetstream { store_dir: "%s", unique_tag: "az:", max_file: 1G%s }
                 %s
                 %s

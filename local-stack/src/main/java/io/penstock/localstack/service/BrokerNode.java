@@ -54,6 +54,8 @@ public final class BrokerNode implements Service {
                 listen: "127.0.0.1:%d"
                 http: "127.0.0.1:%d"
                 max_payload: 8MB
+                # A Java client with little processor time needs several seconds for its first login.
+                authorization { timeout: 10 }
                 websocket {
                   listen: "127.0.0.1:%d"
                   no_tls: true

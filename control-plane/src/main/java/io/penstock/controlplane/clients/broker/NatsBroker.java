@@ -15,6 +15,7 @@ import io.penstock.controlplane.clients.region.BrokerAddresses;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.egress.RawHeaders;
 import io.penstock.egress.RawHeadersPort;
+import io.penstock.support.nats.ClientCrypto;
 import io.penstock.support.nats.QuietErrors;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -355,6 +356,7 @@ public class NatsBroker implements Broker {
     private Connection connect(
             String accountId, ManagementCredential credential, String name, Options.Builder builder) {
         List<String> urls = addresses.of(accountId);
+        ClientCrypto.load();
         Options options = tls.nats(builder, urls)
                 .noRandomize()
                 .executor(threads)

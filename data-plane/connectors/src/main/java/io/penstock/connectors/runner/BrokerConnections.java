@@ -11,6 +11,7 @@ import io.penstock.connectorapi.Cause;
 import io.penstock.connectorapi.ConnectorNames;
 import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.egress.RawHeadersPort;
+import io.penstock.support.nats.ClientCrypto;
 import io.penstock.support.tls.OutgoingTls;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,16 +34,14 @@ final class BrokerConnections {
 
     /** Each reconnect asks {@code credentials} again, so a renewal needs no restart. */
     Connection open(String connector, Supplier<String> credentials) throws InterruptedException {
-        AuthHandler login = new LatestCredentials(credentials);
-        // The first signature loads the crypto library. On a busy machine that outlasts the broker's login time-out.
-        var _ = login.sign(new byte[0]);
         LastError error = new LastError();
+        ClientCrypto.load();
         Options options = tls.nats(new Options.Builder(), urls)
                 // The nodes advertise their public addresses, which a worker may be unable to reach.
                 .ignoreDiscoveredServers()
                 .connectionName(ConnectorNames.consumer(connector))
                 .inboxPrefix(ConnectorNames.inboxPrefix(connector))
-                .authHandler(login)
+                .authHandler(new LatestCredentials(credentials))
                 .dataPortType(RawHeadersPort.class.getName())
                 .supportUTF8Subjects()
                 .connectionTimeout(CONNECT_TIMEOUT)

@@ -7,6 +7,7 @@ import io.nats.client.Options;
 import io.penstock.admin.backup.service.Installation.Credential;
 import io.penstock.admin.backup.service.Installation.Region;
 import io.penstock.admin.support.AdminException;
+import io.penstock.support.nats.ClientCrypto;
 import io.penstock.support.tls.OutgoingTls;
 import java.io.IOException;
 import java.time.Duration;
@@ -53,6 +54,7 @@ public final class Nodes {
     }
 
     private Connection connect(Region region, Credential credential, String inbox) throws BrokerException {
+        ClientCrypto.load();
         Options options = tls.nats(Options.builder(), region.urls())
                 .authHandler(Nats.staticCredentials(
                         credential.jwt().toCharArray(), credential.seed().toCharArray()))
