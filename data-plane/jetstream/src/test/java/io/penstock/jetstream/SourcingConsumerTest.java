@@ -103,6 +103,26 @@ class SourcingConsumerTest {
     }
 
     @Test
+    void acknowledgesNothingEarlierWhenADeliveredMessageExpiresOrIsDeleted() {
+        node.createStream("S", "\"subjects\":[\"s\"],\"retention\":\"workqueue\",\"allow_msg_ttl\":true");
+        mirror("to.a", "");
+        Inbox inbox = node.inbox("to.a");
+        node.publish("s", "kept");
+        node.publish("s", "deleted");
+        node.publish("s", "expired", "Nats-TTL", "2s");
+        node.loop.advance(SECOND);
+        assertThat(inbox.messages).filteredOn(m -> m.status().isEmpty()).hasSize(3);
+
+        node.api("STREAM.MSG.DELETE.S", "{\"seq\":2}");
+        node.loop.advance(5 * SECOND);
+
+        assertThat(stored()).isOne();
+        inbox.close();
+        mirror("to.b", "");
+        assertThat(node.inbox("to.b").take().reply()).startsWith("$JS.ACK.S.JS_MIRROR_x.1.1.1.");
+    }
+
+    @Test
     void keepsAWorkQueuesMessageUntilItsWorkerAndItsMirrorHaveIt() {
         fill("workqueue", 5);
         TestingWorker worker = new TestingWorker(node, "S", "worker");

@@ -48,6 +48,9 @@ class CombinedFeaturesWireTest {
                 pipelines.add(new TestingPipeline(seed, hub, edge, worker));
             }
             settle(worker, hub);
+            for (TestingPipeline pipeline : pipelines) {
+                pipeline.awaitFirstCopy();
+            }
 
             play();
             link.cut();

@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * One seed's streams, and a model of what they must hold. The hub's stream MAIN takes publishes and sources the edge's stream
@@ -43,6 +44,7 @@ final class TestingPipeline {
     private final Connection worker;
     private final Subscription inbox;
     private final boolean explicit;
+    private final boolean workQueue;
     private final List<String> published = new ArrayList<>();
     private final Set<String> finished = new HashSet<>();
     private final List<Message> inFlight = new ArrayList<>();
@@ -55,13 +57,26 @@ final class TestingPipeline {
         this.worker = worker;
         this.inbox = worker.subscribe(worker.createInbox());
         this.explicit = seed % 3 != 0;
-        String retention = seed % 2 == 0 ? "limits" : "workqueue";
+        this.workQueue = seed % 2 != 0;
+        String retention = workQueue ? "workqueue" : "limits";
         stream(edge, "CREATE", "EDGE#", "'subjects':['edge#.*'],'retention':'" + retention + "'");
         configureStream("CREATE");
         stream(hub, "CREATE", "DEAD#", "'subjects':['dead#']");
         stream(hub, "CREATE", "NEAR#", "'mirror':{'name':'MAIN#'}");
         stream(edge, "CREATE", "FAR#", "'mirror':{'name':'MAIN#','external':{'api':'$JS.hub.API'}}");
         configureConsumer();
+    }
+
+    /**
+     * Passes one message from EDGE through MAIN to FAR. If nats-server starts a source that has copied nothing after its
+     * stream's first message has expired, it skips the origin's older messages. The link must therefore not be cut earlier.
+     */
+    void awaitFirstCopy() throws Exception {
+        String subject = "edge" + seed + ".0";
+        String payload = subject + " first " + Fate.ACKED;
+        edge.publish(subject, bytes(payload));
+        published.add(payload);
+        assertThat(read(edge, "FAR#", 1)).containsExactly(payload);
     }
 
     void step() throws Exception {
@@ -94,6 +109,10 @@ final class TestingPipeline {
 
     private void publish(Connection at, String prefix) throws Exception {
         Fate fate = explicit ? pick(Fate.values()) : pick(Fate.ACKED, Fate.EXPIRED);
+        // When a message expires on its way to a source, a nats-server's work queue also deletes all earlier ones.
+        if (fate == Fate.EXPIRED && workQueue && prefix.equals("edge")) {
+            fate = Fate.ACKED;
+        }
         String subject = prefix + seed + "." + random.nextInt(3);
         String payload = subject + " " + published.size() + " " + fate;
         Headers ttl = new Headers().put("Nats-TTL", fate == Fate.EXPIRED ? "1s" : pick("1h", "never"));
@@ -139,14 +158,26 @@ final class TestingPipeline {
 
     /** Works off the consumer, and compares each stream with the model. */
     void verify(boolean deadLetters) throws Exception {
-        // Each attempt takes one more batch, so the interval stays short.
-        TestingSites.polling("every delivery of seed " + seed)
-                .pollInterval(Duration.ofMillis(20))
-                .until(() -> {
-                    pull();
-                    answer(inFlight.size());
-                    return finished.containsAll(published);
-                });
+        try {
+            // Each attempt takes one more batch, so the interval stays short.
+            TestingSites.polling("every delivery of seed " + seed)
+                    .pollInterval(Duration.ofMillis(20))
+                    .until(() -> {
+                        pull();
+                        answer(inFlight.size());
+                        return finished.containsAll(published);
+                    });
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError(
+                    "undelivered: %s%n%s%n%s"
+                            .formatted(
+                                    published.stream()
+                                            .filter(payload -> !finished.contains(payload))
+                                            .toList(),
+                                    api(hub, "STREAM.INFO.MAIN#", ""),
+                                    api(hub, "CONSUMER.INFO.MAIN#.C", "")),
+                    e);
+        }
         assertThat(bySubject(read(hub, "MAIN#", published.size()))).isEqualTo(bySubject(published));
         assertThat(bySubject(read(hub, "NEAR#", published.size()))).isEqualTo(bySubject(published));
         assertThat(bySubject(read(edge, "FAR#", published.size()))).isEqualTo(bySubject(published));
