@@ -208,6 +208,32 @@ class MqttTenantStreamTest {
         }
 
         @Test
+        void aRetiredRegionIsNotAwaitedThoughTheClaimsStillNameIt() {
+            create();
+            regions.run(30 * SECOND);
+            regions.cut(west);
+            regions.removeGateway(west);
+            east.restart();
+            assertThat(publish(connect(null), "t")).isEqualTo(Outcome.CLOSES);
+
+            regions.new Client(regions.gateways.client("east", "SYS")).send("$JS.REGION.FORGET", "{'region':'west'}");
+            regions.run(30 * SECOND);
+            assertThat(publish(connect(null), "t")).isEqualTo(Outcome.ACKNOWLEDGES);
+            east.restart();
+            assertThat(publish(connect(null), "s.a")).isEqualTo(Outcome.ACKNOWLEDGES);
+        }
+
+        @Test
+        void aStartingNodeWaitsToDiscoverARegionThatTheClaimsName() {
+            regions.limit(TestingNode.UNLIMITED.withRegions(new OpenRegions(List.of("east", "south"), false)));
+            east.restart();
+            List<Object> results = new ArrayList<>();
+            connect(null).session.publish(message("t", "x"), 1, 1, results::add);
+            regions.run(2 * SECOND);
+            assertThat(results).isEmpty();
+        }
+
+        @Test
         void withoutNamedRegionsThoseWithStreamsMustAnswer() {
             regions.limit(TestingNode.UNLIMITED);
             west.a.stream("OLD", "");

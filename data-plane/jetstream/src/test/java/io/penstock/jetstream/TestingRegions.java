@@ -43,7 +43,7 @@ final class TestingRegions {
     private int starts;
 
     TestingRegions(String... names) {
-        this.names = List.of(names);
+        this.names = new ArrayList<>(List.of(names));
         this.names.forEach(name -> regions.add(new Region(name)));
         regions.forEach(Region::start);
         run(SECOND);
@@ -68,6 +68,11 @@ final class TestingRegions {
     void cut(Region region) {
         gateways.cut(region.name);
         run(SECOND / 2);
+    }
+
+    /** Removes a region from the others' gateway settings. */
+    void removeGateway(Region region) {
+        names.remove(region.name);
     }
 
     void heal() {

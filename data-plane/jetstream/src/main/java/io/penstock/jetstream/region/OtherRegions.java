@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
 final class OtherRegions {
     private static final Logger LOG = LoggerFactory.getLogger(OtherRegions.class);
 
+    /** After its start, a node has 4 s to discover regions that its gateway settings do not list. */
+    private static final int MAX_DISCOVERY_TICKS = 16;
+
     /** The operator's request to drop what is known of a region that will not return. */
     record Forget(String region) {}
 
@@ -36,6 +39,7 @@ final class OtherRegions {
     private final Map<String, Follower> followers = new ConcurrentSkipListMap<>();
     private boolean unsaved;
     private boolean saving;
+    private int discoveryTicks;
 
     OtherRegions(GroupHosts hosts, OwnStreams own, RegionView view, RegionRpc rpc, RegionFile file) {
         this.hosts = hosts;
@@ -79,6 +83,7 @@ final class OtherRegions {
     }
 
     void tick() {
+        discoveryTicks = Math.min(MAX_DISCOVERY_TICKS, discoveryTicks + 1);
         followers.values().forEach(Follower::tick);
         look();
     }
@@ -157,7 +162,10 @@ final class OtherRegions {
             return;
         }
         List<String> named = account.limits().regions().names();
-        boolean[] current = {named.stream().allMatch(this::isKnown)};
+        // Claims can still name a retired region, which will never answer.
+        boolean[] current = {
+            discoveryTicks == MAX_DISCOVERY_TICKS || named.stream().allMatch(this::isKnown)
+        };
         Countdown all = new Countdown(() -> done.accept(current[0]));
         for (String region : of(account)) {
             Follower follower = followers.get(region);
