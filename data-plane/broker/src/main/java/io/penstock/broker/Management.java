@@ -35,7 +35,7 @@ public final class Management {
         return isApi(subject) || subject.startsWith("_R_.") || isInbox(subject);
     }
 
-    /** Whether a message on this subject counts as the control plane's request when its reply is a management inbox. */
+    /** Whether the subject belongs to JetStream or the system API. */
     public static boolean isApi(String subject) {
         return subject.startsWith("$JS.") || subject.startsWith("$SYS.");
     }

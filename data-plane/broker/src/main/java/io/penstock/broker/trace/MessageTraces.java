@@ -99,8 +99,7 @@ public final class MessageTraces {
     /** An event has no sender whom the server's own services could audit or limit, so it must not reach them. */
     private static boolean isReserved(Account account, String subject) {
         return subject.startsWith("_GR_.")
-                || subject.startsWith("$JS.")
-                || subject.startsWith("$SYS.")
+                || Management.isApi(subject)
                 || Management.isInbox(subject)
                 || (subject.startsWith("$NRG.") && !account.isSystem());
     }

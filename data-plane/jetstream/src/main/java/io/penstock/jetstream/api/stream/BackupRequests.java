@@ -74,8 +74,7 @@ public final class BackupRequests {
         StreamLeader stream = Calls.stream(call, name);
         SnapshotRequest request = JetStreamJson.read(call.body(), SnapshotRequest.class, options.strict());
         String route = request.deliverSubject() == null ? "" : Subjects.fromUtf8(request.deliverSubject());
-        boolean reserved =
-                route.startsWith("$JS.") || route.startsWith("$SYS.") || (Management.isInbox(route) && !call.trusted());
+        boolean reserved = Management.isApi(route) || (Management.isInbox(route) && !call.trusted());
         if (reserved || !Subjects.isValidLiteral(route)) {
             throw JsError.SNAPSHOT_DELIVER_SUBJECT_INVALID.raise();
         }
