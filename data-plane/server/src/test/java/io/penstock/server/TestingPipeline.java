@@ -68,8 +68,8 @@ final class TestingPipeline {
     }
 
     /**
-     * Passes one message from EDGE through MAIN to FAR. If nats-server starts a source that has copied nothing after its
-     * stream's first message has expired, it skips the origin's older messages. The link must therefore not be cut earlier.
+     * Passes one message from EDGE through MAIN to FAR. Call before cutting the link: if MAIN's first message expires
+     * before its source has copied anything, nats-server skips EDGE's older messages.
      */
     void awaitFirstCopy() throws Exception {
         String subject = "edge" + seed + ".0";
