@@ -293,11 +293,49 @@ class LostStoresTest {
         assertThat(cluster.publish("S.a", "x", "x")).isNull();
         assertThat(error(cluster.api("STREAM.INFO.S", ""))).isEqualTo(10118);
         assertThat(error(cluster.create("S", 1, ""))).isEqualTo(10118);
+        assertThat(error(cluster.api("STREAM.UPDATE.S", "{\"name\":\"S\",\"subjects\":[\"S.>\"],\"max_msgs\":1}")))
+                .isEqualTo(10118);
         assertThat(await(kept(node).restore(item.id(), ""))).isCompletedExceptionally();
 
         assertThat(await(kept(node).discard(item.id()))).isCompleted();
         assertThat(messages("S")).isZero();
+        assertThat(cluster.info("S").at("/config/max_msgs").asLong()).isEqualTo(-1);
         assertThat(kept(node).list()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theArchiveOfAnUnknownStreamIsDeletedOnlyWithItsAccount(boolean purge) {
+        start(11, 3);
+        String node = create("S", 1, TestingArchiveFaults.BY_SIZE).getFirst();
+        for (int i = 0; i < 600; i++) {
+            cluster.publish("S.a", ArchiveContents.payload(i), "id" + i);
+        }
+        cluster.runWithCheckpoints(10);
+        List<String> all = List.copyOf(cluster.members.keySet());
+        all.forEach(name -> cluster.crash(name, false));
+        Runnable putBack = cluster.takeStore(node);
+        all.forEach(cluster::wipe);
+        all.forEach(cluster::restart);
+        cluster.awaitGroups(3);
+        cluster.crash(node, false);
+        putBack.run();
+        cluster.restart(node);
+        cluster.nodes.pollUntil(() -> cluster.refusals.containsKey(node), 30 * SECOND);
+        cluster.crash(node, false);
+        cluster.adopt(node);
+        cluster.restart(node);
+        KeptItem item = awaitItem(node);
+        assertThat(item.kind()).isEqualTo(KeptItem.Kind.UNKNOWN_STREAM);
+
+        if (purge) {
+            kept(node).purge("A");
+        } else {
+            assertThat(await(kept(node).discard(item.id()))).isCompleted();
+        }
+
+        cluster.nodes.pollUntil(() -> kept(node).list().isEmpty(), 10 * SECOND);
+        assertThat(cluster.describe().contains(" deleted.")).as("a tombstone").isEqualTo(purge);
     }
 
     @Test

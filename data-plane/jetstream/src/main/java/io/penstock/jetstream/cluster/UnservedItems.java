@@ -15,6 +15,7 @@ import io.penstock.jetstream.move.UnservedStream;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.StreamSet;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import java.time.Duration;
@@ -73,7 +74,7 @@ public final class UnservedItems implements KeptItems {
                         .filter(item -> item.kind() == KeptItem.Kind.UNKNOWN_STREAM
                                 && item.account().equals(account))
                         .forEach(item -> {
-                            var _ = discard(item);
+                            var _ = discard(item, true);
                         }));
     }
 
@@ -114,10 +115,15 @@ public final class UnservedItems implements KeptItems {
 
     @Override
     public CompletionStage<Void> discard(KeptItem item) {
+        return discard(item, false);
+    }
+
+    /** @param withArchive false unless the account is purged, since another copy of the stream may use the same objects */
+    private CompletionStage<Void> discard(KeptItem item, boolean withArchive) {
         return onGroupLoop(item, (found, done) -> {
             switch (found.stream()) {
                 case UnservedStream.Missing missing -> replace(missing, done);
-                case UnservedStream.Unknown unknown -> delete(found.group(), unknown.id(), done);
+                case UnservedStream.Unknown unknown -> delete(found.group(), unknown.id(), withArchive, done);
             }
         });
     }
@@ -134,9 +140,9 @@ public final class UnservedItems implements KeptItems {
         }
     }
 
-    private static void delete(HostedGroup group, long id, CompletableFuture<Void> done) {
-        // Its archive is not deleted: a stream that is served may use the same objects.
-        group.context().propose(RecordType.STREAM_DELETE, id, new byte[0], new Waiter() {
+    private static void delete(HostedGroup group, long id, boolean withArchive, CompletableFuture<Void> done) {
+        byte[] body = withArchive ? StreamSet.deletionOf(group.streams().get(id)) : new byte[0];
+        group.context().propose(RecordType.STREAM_DELETE, id, body, new Waiter() {
             @Override
             public void applied(ApplyResult result) {
                 if (result instanceof ApplyResult.Refused refused) {

@@ -146,8 +146,21 @@ public final class ClusterChanges {
             boolean mayMove = config.numReplicas() != before.numReplicas()
                     || !Objects.equals(config.placement(), before.placement())
                     || (existing.target().isEmpty() && !placer.mayStay(existing.group(), config));
-            checkConsumers(change, config, mayMove ? () -> measure(change, config, place) : () -> place.accept(0));
+            Runnable next = mayMove ? () -> measure(change, config, place) : () -> place.accept(0);
+            checkFiles(change, existing, () -> checkConsumers(change, config, next));
         });
+    }
+
+    /** Refuses a change of a stream whose only replica has lost its files, before the metadata records it. */
+    private void checkFiles(StreamChange change, StreamAssignment stream, Runnable next) {
+        lists.isMissing(
+                stream,
+                missing -> change.on(hosts.control(), _ -> {
+                    if (missing) {
+                        throw JsError.STREAM_OFFLINE.raise();
+                    }
+                    next.run();
+                }));
     }
 
     /** Finds the bytes that a move copies to each node. If they are many, the nodes' room is measured too. */

@@ -38,6 +38,9 @@ public final class StreamLists {
     /** So many lists of one account are under way at once. */
     private static final int MAX_IN_FLIGHT = 16;
 
+    /** Marks a stream without files among a node's infos. No stream's name has a dot. */
+    private static final String MISSING = "missing.";
+
     private final GroupHosts hosts;
     private final MetaMachine machine;
     private final PeerRpc rpc;
@@ -55,7 +58,31 @@ public final class StreamLists {
                         hosts,
                         request.account(),
                         request.streams(),
-                        found -> reply.accept(JetStreamJson.object().setAll(found))));
+                        found -> reply.accept(noteMissing(request, JetStreamJson.object().setAll(found)))));
+    }
+
+    private ObjectNode noteMissing(PeerRequest.StreamInfos request, ObjectNode reply) {
+        for (String name : request.streams()) {
+            StreamAssignment stream = machine.state().stream(request.account(), name);
+            if (stream != null && hosts.groups().solo().isMissing(stream.generation())) {
+                reply.put(MISSING + name, true);
+            }
+        }
+        return reply;
+    }
+
+    /** Asks the node of a stream with one replica whether it lacks the stream's files. No answer counts as false. */
+    void isMissing(StreamAssignment stream, Consumer<Boolean> done) {
+        String node = SoloNames.node(stream.group());
+        if (node == null || !rpc.online(node)) {
+            done.accept(false);
+            return;
+        }
+        rpc.ask(
+                node,
+                new PeerRequest.StreamInfos(stream.account(), List.of(stream.stream())),
+                TIMEOUT,
+                (infos, _) -> done.accept(infos != null && infos.has(MISSING + stream.stream())));
     }
 
     /** Whether the client would rather have what is known without leaders than an error or {@code missing}. */
