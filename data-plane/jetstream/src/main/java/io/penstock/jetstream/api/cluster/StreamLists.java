@@ -58,7 +58,8 @@ public final class StreamLists {
                         hosts,
                         request.account(),
                         request.streams(),
-                        found -> reply.accept(noteMissing(request, JetStreamJson.object().setAll(found)))));
+                        found -> reply.accept(
+                                noteMissing(request, JetStreamJson.object().setAll(found)))));
     }
 
     private ObjectNode noteMissing(PeerRequest.StreamInfos request, ObjectNode reply) {
