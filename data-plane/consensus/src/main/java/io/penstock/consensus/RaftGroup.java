@@ -48,6 +48,9 @@ public interface RaftGroup extends ReplicatedLog {
      */
     CompletionStage<Void> forceSoleVoter(long checkpointIndex, long term);
 
+    /** Applies the entries that this replica had applied before its restart, without a leader. On the group's loop. */
+    default void replayCommitted() {}
+
     /** Hears that a leader lacks entries which this replica knows to be committed. */
     interface DivergenceListener {
         /**

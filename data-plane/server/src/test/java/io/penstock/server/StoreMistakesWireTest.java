@@ -304,6 +304,10 @@ class StoreMistakesWireTest {
     @Test
     @Order(8)
     void recoversFromTheLastNodeAndKeepsAStreamThatItDidNotKnow() throws Exception {
+        try (TestingClient client = nodes.connect(0, "a")) {
+            create(client, "RECENT", "\"num_replicas\":3");
+        }
+        nodes.awaitReady();
         stop(1);
         try (TestingClient client = nodes.connect(0, "a")) {
             create(client, "LATE", ON_LAST);
@@ -312,6 +316,10 @@ class StoreMistakesWireTest {
         nodes.kill(LAST);
         nodes.start(1);
         nodes.node(1).ports();
+        JsonNode preview = nodes.ask(1, "META.RECOVER", "{\"lost\":[\"n0\",\"n2b\"]}");
+        assertThat(preview.path("groups").findValuesAsText("stream"))
+                .as("a stream that is newer than the metadata's snapshot")
+                .contains("RECENT");
 
         JsonNode answer = nodes.ask(1, "META.RECOVER", "{\"lost\":[\"n0\",\"n2b\"],\"apply\":true}");
 

@@ -42,9 +42,6 @@ final class Divergence {
     }
 
     private void applyLog() {
-        state.readData(
-                log.appliedIndex() + 1,
-                stored -> log.entry(new ApplyQueue.Committed(stored.index(), stored.payload(), stored.length(), null)));
-        log.endOfRun();
+        state.replay(log.appliedIndex() + 1, Long.MAX_VALUE, log);
     }
 }

@@ -82,6 +82,13 @@ public final class LeaderCheck {
         return new Applied(appliedIndex, appliedTime);
     }
 
+    /** The last applied index if the log still has that entry, and else 0. May read the disk. */
+    long committedHere() {
+        Applied applied = applied();
+        JournalEntry entry = state.log().read(applied.index());
+        return entry != null && EntryCodec.hasTimestamp(entry, applied.timestampNanos()) ? applied.index() : 0;
+    }
+
     // --- as a follower --------------------------------------------------------------------------------------------
 
     /** Whether requests of this leader need no check. */

@@ -377,9 +377,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
             return failedStage("no other voter of group " + name + " is up to date");
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
-        transfer.done = done;
-        transfer.term = term;
-        transfer.target = chosen;
+        transfer.begin(done, term, chosen);
         if (unsettled == 0) {
             offerLeadership(done);
         } else {
@@ -475,11 +473,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
 
     @Override
     public CompletionStage<Long> readIndex() {
-        Node engine = handle.get();
-        if (engine == null) {
-            return failedStage("group " + name + " has not begun");
-        }
-        return Reads.index(engine, loop, delivery);
+        return Reads.index(handle.get(), loop, delivery);
     }
 
     @Override
@@ -495,6 +489,11 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
     @Override
     public void diverged(String reason) {
         divergence.found(reason);
+    }
+
+    @Override
+    public void replayCommitted() {
+        state.replay(applied + 1, endpoint.leaderCheck().committedHere(), this);
     }
 
     @Override

@@ -21,6 +21,9 @@ final class Reads {
 
     /** Completes on the group's loop with the index, or fails when the leader does not answer in time. */
     static CompletionStage<Long> index(Node engine, GroupLoop loop, ApplyQueue delivery) {
+        if (engine == null) {
+            return CompletableFuture.failedFuture(new IllegalStateException("the group has not begun"));
+        }
         CompletableFuture<Long> done = new CompletableFuture<>();
         loop.schedule(
                 READ_NANOS,

@@ -21,7 +21,6 @@ import io.penstock.storage.journal.JournalReader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -200,15 +199,19 @@ final class ReplicaState {
                 : new RaftGroup.LogState(last.getIndex(), last.getTerm(), savedTerm(), quorums, row.waiting());
     }
 
-    /** Reads the data entries from an index to the end of the log. */
-    void readData(long from, Consumer<JournalEntry> each) {
+    /** Applies the data entries that the log has between two indexes, both included. On the group's loop. */
+    void replay(long from, long to, ApplyQueue.Taker taker) {
+        if (from > to) {
+            return;
+        }
         JournalReader reader = log.reader();
-        for (long index = Math.max(from, log.firstIndex()); index <= log.lastIndex(); index++) {
+        for (long index = Math.max(from, log.firstIndex()); index <= Math.min(to, log.lastIndex()); index++) {
             JournalEntry stored = reader.read(index);
             if (stored != null && EntryCodec.isData(stored)) {
-                each.accept(stored);
+                taker.entry(new ApplyQueue.Committed(index, stored.payload(), stored.length(), null));
             }
         }
+        taker.endOfRun();
     }
 
     /** Appends a configuration with this replica as the only voter; no engine may run. */

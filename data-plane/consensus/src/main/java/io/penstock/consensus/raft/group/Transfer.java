@@ -22,4 +22,10 @@ final class Transfer {
     boolean active() {
         return done != null;
     }
+
+    void begin(CompletableFuture<Void> result, long leaderTerm, String successor) {
+        done = result;
+        term = leaderTerm;
+        target = successor;
+    }
 }

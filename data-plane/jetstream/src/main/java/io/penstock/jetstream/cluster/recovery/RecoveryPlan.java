@@ -60,11 +60,13 @@ record RecoveryPlan(
         }
         List<String> voters =
                 quorums.stream().flatMap(List::stream).distinct().sorted().toList();
-        boolean lossless = voters.contains(newestIntact) && quorums.stream().noneMatch(q -> isMajority(q, isLost));
+        // A learner may be as new as the voters, but only a voter is sure to have every committed entry.
+        String newestVoter = newest(replicas, intact.and(voters::contains), NEWEST);
+        boolean lossless = !newestVoter.isEmpty() && quorums.stream().noneMatch(q -> isMajority(q, isLost));
         return Optional.of(new RecoveryPlan(
                 group,
                 replicas,
-                lossless ? newestIntact : best(replicas),
+                lossless ? newestVoter : best(replicas),
                 voters.stream().filter(isLost).toList(),
                 voters.stream().filter(intact.or(isLost).negate()).toList(),
                 lossless));

@@ -36,6 +36,9 @@ final class RecoveryRun {
     /** Longer than a round of the balancer. */
     private static final long BALANCER_NANOS = 8_000_000_000L;
 
+    /** How long a preview waits for replicas that are being opened. */
+    private static final long OPENING_NANOS = 10_000_000_000L;
+
     /** The most streams that an answer lists. */
     private static final int MAX_STREAMS = 2000;
 
@@ -72,10 +75,13 @@ final class RecoveryRun {
     }
 
     void start() {
+        Set<String> surveyed = Set.copyOf(machine.state().groups().keySet());
         survey(survey -> {
             String refusal = refusal(survey);
             if (refusal != null) {
                 reply.accept(RecoveryRequests.error(JsError.STREAM_GENERAL_ERROR.of(refusal)));
+            } else if (!request.apply() && !isComplete(survey, surveyed) && loop.steady() - began < OPENING_NANOS) {
+                loop.schedule(STEP_NANOS, this::start);
             } else if (request.apply()) {
                 apply(survey);
             } else {
@@ -83,6 +89,12 @@ final class RecoveryRun {
                 answer(false);
             }
         });
+    }
+
+    /** A survey replays the metadata's log, which can name more groups. Nodes then open their replicas of them. */
+    private boolean isComplete(Replicas.Survey survey, Set<String> surveyed) {
+        return machine.state().groups().keySet().stream()
+                .allMatch(group -> surveyed.contains(group) && !survey.awaitsReplica(group));
     }
 
     private void survey(Consumer<Replicas.Survey> done) {

@@ -132,6 +132,10 @@ public final class Replicas {
             if (group != null) {
                 Runnable done = all.part();
                 group.loop().execute(() -> {
+                    if (request.withStreams() && group.log().leader().isEmpty()) {
+                        // After a restart without a majority, the state is that of the last checkpoint.
+                        group.log().replayCommitted();
+                    }
                     ReplicaReport report = describe(group.log(), request.withStreams());
                     loop.execute(() -> {
                         found.put(name, report);

@@ -51,6 +51,16 @@ class RecoveryPlanTest {
     }
 
     @Test
+    void aLearnerThatIsAsNewAsTheLastVoterDoesNotHideIt() {
+        ReplicaReport replica = intact(3, 23, List.of(List.of("b", "c")));
+
+        RecoveryPlan plan = plan(Map.of("a", replica, "c", replica), "b").orElseThrow();
+
+        assertThat(plan.lossless()).isTrue();
+        assertThat(plan.survivor()).isEqualTo("c");
+    }
+
+    @Test
     void aLostMajorityOfEitherSetOfAJointConfigurationMayHaveCommitted() {
         ReplicaReport joint = intact(1, 9, List.of(List.of("a", "b"), THREE));
 
