@@ -55,6 +55,11 @@ final class TestingView implements Assignments {
     }
 
     @Override
+    public boolean clusterKeepsMqttDeadLetters() {
+        return clusterUpToDate();
+    }
+
+    @Override
     public boolean clusterArchives() {
         return clusterUpToDate();
     }

@@ -31,8 +31,11 @@ public record VersionRange(int lowest, int highest) {
     /** From this version on, nodes compare their stores, recover groups, and name the streams that were deleted. */
     public static final int STORE_CHECKS = 9;
 
+    /** From this version on, nodes know the stream of MQTT's dead letters and the count of those that did not fit. */
+    public static final int MQTT_DEAD_LETTERS = 10;
+
     /** What this release supports. */
-    public static final VersionRange SUPPORTED = new VersionRange(FIRST, STORE_CHECKS);
+    public static final VersionRange SUPPORTED = new VersionRange(FIRST, MQTT_DEAD_LETTERS);
 
     public VersionRange {
         if (lowest < FIRST || highest < lowest || highest > 255) {

@@ -79,6 +79,11 @@ public interface Assignments {
         return false;
     }
 
+    /** Whether the cluster version is 10 or later, so that every node knows MQTT's dead letters. */
+    default boolean clusterKeepsMqttDeadLetters() {
+        return false;
+    }
+
     /** Whether the cluster version is 7 or later, so that every node knows MQTT sessions. */
     default boolean clusterKnowsMqtt() {
         return false;

@@ -128,6 +128,11 @@ final class AssignmentView implements Assignments {
     }
 
     @Override
+    public boolean clusterKeepsMqttDeadLetters() {
+        return state.clusterVersion() >= VersionRange.MQTT_DEAD_LETTERS;
+    }
+
+    @Override
     public boolean clusterArchives() {
         return state.clusterVersion() >= VersionRange.ARCHIVING;
     }
