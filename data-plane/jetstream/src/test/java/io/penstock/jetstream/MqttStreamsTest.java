@@ -52,7 +52,7 @@ class MqttStreamsTest {
 
         assertThat(node.api("STREAM.NAMES", "").get("total").asInt()).isZero();
         assertThat(node.api("STREAM.LIST", "").get("streams")).isEmpty();
-        for (String name : MqttStreams.NAMES) {
+        for (String name : List.of(MqttStreams.QUEUE, MqttStreams.RETAINED)) {
             for (String request : List.of(
                     "STREAM.INFO",
                     "STREAM.UPDATE",

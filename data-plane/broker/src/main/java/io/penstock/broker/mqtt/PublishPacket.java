@@ -29,6 +29,9 @@ final class PublishPacket implements ParsedMessage {
     /** Why the topic maps to no subject, or null. */
     String topicError;
 
+    /** The topic that {@link #topicError} is about. */
+    String invalidTopic;
+
     private final PacketCodec codec;
     private int propertyBytes;
     private int sentPropertyBytes;
@@ -110,6 +113,7 @@ final class PublishPacket implements ParsedMessage {
         } catch (InvalidTopicException e) {
             subject.set(NONE);
             topicError = e.getMessage();
+            invalidTopic = topic;
         }
     }
 
@@ -139,6 +143,7 @@ final class PublishPacket implements ParsedMessage {
         subject.set(NONE);
         payload.set(NONE);
         headers = NONE;
+        invalidTopic = null;
     }
 
     @Override

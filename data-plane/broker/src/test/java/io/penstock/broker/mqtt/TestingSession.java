@@ -3,6 +3,7 @@ package io.penstock.broker.mqtt;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.mqtt.port.Acknowledgement;
+import io.penstock.broker.mqtt.port.DeadLetter;
 import io.penstock.broker.mqtt.port.Failure;
 import io.penstock.broker.mqtt.port.Loss;
 import io.penstock.broker.mqtt.port.MqttMessage;
@@ -57,6 +58,17 @@ final class TestingSession implements MqttSession {
     @Override
     public void retain(MqttMessage message, Consumer<Result<Void>> done) {
         note("retain " + message.subject(), done);
+    }
+
+    @Override
+    public void delayRetainedReads(Consumer<Result<Runnable>> done) {
+        note("delay reads", null);
+        done.accept(new Result.Done<>(() -> note("resume reads", null)));
+    }
+
+    @Override
+    public void keep(DeadLetter letter, Consumer<Result<Void>> done) {
+        note("keep " + letter.message().subject(), done);
     }
 
     @Override

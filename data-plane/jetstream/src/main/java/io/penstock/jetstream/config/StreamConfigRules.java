@@ -107,7 +107,7 @@ public final class StreamConfigRules {
         persistMode(given, b);
         StreamConfig config = SourceRules.check(b.build(), streams, pedantic);
         config = subjects(config);
-        if (!MqttStreams.RETAINED.equals(config.name())) {
+        if (!MqttStreams.RETAINED.equals(config.name()) && !MqttStreams.DEAD_LETTERS.equals(config.name())) {
             sizes(config);
         }
         transform(config);

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.host;
 
+import io.penstock.jetstream.mqtt.deadletter.DeadLetterLeader;
 import io.penstock.jetstream.mqtt.leader.MqttLeader;
 import io.penstock.jetstream.mqtt.retained.RetainedLeader;
 import io.penstock.jetstream.schedule.Scheduler;
@@ -16,6 +17,10 @@ final class LeaderFeatures {
                     MqttLeader.class, config -> config.name().equals(MqttStreams.QUEUE), MqttLeader::new),
             new StreamFeature.Kind(
                     RetainedLeader.class, config -> config.name().equals(MqttStreams.RETAINED), RetainedLeader::new),
+            new StreamFeature.Kind(
+                    DeadLetterLeader.class,
+                    config -> config.name().equals(MqttStreams.DEAD_LETTERS),
+                    DeadLetterLeader::new),
             new StreamFeature.Kind(
                     SourceLinks.class,
                     config -> config.mirror() != null || !config.sources().isEmpty(),

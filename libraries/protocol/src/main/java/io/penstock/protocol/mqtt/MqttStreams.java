@@ -3,7 +3,7 @@ package io.penstock.protocol.mqtt;
 import java.util.List;
 
 /**
- * The two streams that hold an account's MQTT data. They take no subjects, and stream lists leave them out. No other
+ * The streams that hold an account's MQTT data. They take no subjects, and stream lists leave them out. No other
  * stream can have a slash in its name, so these never collide with a tenant's.
  */
 public final class MqttStreams {
@@ -11,7 +11,11 @@ public final class MqttStreams {
     public static final String QUEUE = "$MQTT/queue";
 
     public static final String RETAINED = "$MQTT/retained";
-    public static final List<String> NAMES = List.of(QUEUE, RETAINED);
+
+    /** Holds refused messages whose publishers could not be told. The first one creates it. */
+    public static final String DEAD_LETTERS = "$MQTT/dead-letters";
+
+    public static final List<String> NAMES = List.of(QUEUE, RETAINED, DEAD_LETTERS);
 
     /** A key of the queue's metadata. While its value equals {@code max_bytes}, the size follows the account's limits. */
     public static final String DEFAULT_SIZE_KEY = "penstock.default_max_bytes";
@@ -36,6 +40,6 @@ public final class MqttStreams {
 
     /** @param name a stream's name, or null */
     public static boolean isMqtt(String name) {
-        return QUEUE.equals(name) || RETAINED.equals(name);
+        return QUEUE.equals(name) || RETAINED.equals(name) || DEAD_LETTERS.equals(name);
     }
 }

@@ -13,5 +13,7 @@ public enum Loss {
     /** The session's present user may not receive a queued message. */
     DELIVERY_DENIED,
     /** A message exceeded the client's maximum packet size. */
-    DELIVERY_TOO_LARGE
+    DELIVERY_TOO_LARGE,
+    /** The dead letters had no room for a refused publish. Needs cluster version 10. */
+    DEAD_LETTER_DISCARDED
 }

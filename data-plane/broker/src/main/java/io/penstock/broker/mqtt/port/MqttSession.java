@@ -17,6 +17,17 @@ public interface MqttSession {
     /** Stores a retained message until the expiry in its headers. An empty payload deletes the subject's message. */
     void retain(MqttMessage message, Consumer<Result<Void>> done);
 
+    /**
+     * Makes reads of retained messages wait for one that is routed before it is retained. Otherwise a new subscriber
+     * could miss both copies.
+     *
+     * @param done gets what ends the wait, which any thread may run; without that it ends after two seconds
+     */
+    void delayRetainedReads(Consumer<Result<Runnable>> done);
+
+    /** Stores a dead letter, or counts it if there is no room. It fails only if the outcome is unknown. */
+    void keep(DeadLetter letter, Consumer<Result<Void>> done);
+
     /** Adds a message to the queue. At QoS 2 the packet id stays open until {@link #release}. */
     void publish(MqttMessage message, int qos, int packetId, Consumer<Result<Queued>> done);
 

@@ -60,6 +60,9 @@ public final class StreamAdmission {
             if (account.context().remote().config(asked.name()) != null) {
                 throw JsError.STREAM_NAME_EXIST.raise();
             }
+            if (asked.name().equals(MqttStreams.DEAD_LETTERS)) {
+                asked = asked.toBuilder().numReplicas(queueReplicas(account)).build();
+            }
             Assignments assignments = account.host().assignments();
             asked = MqttStreamConfigs.create(
                     asked,
@@ -70,6 +73,15 @@ public final class StreamAdmission {
         StreamConfig wanted = AccountPolicy.create(account, existing, asked);
         ArchiveChecks.check(account, wanted, existing);
         return rules(account, wanted, request.pedantic()).check(wanted);
+    }
+
+    /** Refuses without a queue, so that a late dead letter does not outlive the deletion of the MQTT streams. */
+    private static int queueReplicas(HostedAccount account) {
+        StreamConfig queue = configOf(account, MqttStreams.QUEUE);
+        if (queue == null) {
+            throw JsError.STREAM_NOT_FOUND.raise();
+        }
+        return queue.numReplicas();
     }
 
     public static StreamConfig forUpdate(ApiCall call, StreamConfig before, RequestBodies.StreamRequest request) {
@@ -106,6 +118,11 @@ public final class StreamAdmission {
         }
         if (MqttStreams.isMqtt(config.name()) && assignments != null && !assignments.clusterKnowsMqtt()) {
             throw OwnError.CLUSTER_NOT_UPGRADED.raise("MQTT needs all servers of the cluster to be upgraded");
+        }
+        if (MqttStreams.DEAD_LETTERS.equals(config.name())
+                && assignments != null
+                && !assignments.clusterKeepsMqttDeadLetters()) {
+            throw OwnError.CLUSTER_NOT_UPGRADED.raise("MQTT dead letters need all servers to be upgraded");
         }
         return new StreamConfigRules(
                 account.host().options(),

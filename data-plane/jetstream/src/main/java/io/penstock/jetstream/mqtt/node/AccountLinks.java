@@ -9,6 +9,7 @@ import io.penstock.jetstream.account.StreamFinder;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.mqtt.deadletter.DeadLetterClient;
 import io.penstock.jetstream.mqtt.link.LinkClient;
 import io.penstock.jetstream.mqtt.retained.RetainedClient;
 import io.penstock.jetstream.mqtt.wire.Push;
@@ -53,6 +54,7 @@ final class AccountLinks implements LinkClient.Listener {
 
     private StreamFinder streams;
     private RetainedClient retained;
+    private DeadLetterClient deadLetters;
     private StreamCreation creation;
     private ReplicaGrowth growth;
 
@@ -73,6 +75,7 @@ final class AccountLinks implements LinkClient.Listener {
         queue = new LinkClient(hosted.context(), MqttStreams.QUEUE, this);
         streams = new StreamFinder(hosted.context());
         retained = new RetainedClient(hosted.context(), this::createRetained);
+        deadLetters = new DeadLetterClient(hosted.context(), host::assignments);
     }
 
     /** An idle link also searches after both streams were deleted, which must not bring them back. */
@@ -174,6 +177,10 @@ final class AccountLinks implements LinkClient.Listener {
 
     LinkClient queue() {
         return queue;
+    }
+
+    DeadLetterClient deadLetters() {
+        return deadLetters;
     }
 
     RetainedClient retained() {

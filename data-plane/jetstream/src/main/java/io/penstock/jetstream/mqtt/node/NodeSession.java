@@ -2,6 +2,7 @@ package io.penstock.jetstream.mqtt.node;
 
 import io.penstock.broker.mqtt.port.Acknowledgement;
 import io.penstock.broker.mqtt.port.Attach;
+import io.penstock.broker.mqtt.port.DeadLetter;
 import io.penstock.broker.mqtt.port.Failure;
 import io.penstock.broker.mqtt.port.Loss;
 import io.penstock.broker.mqtt.port.MqttMessage;
@@ -12,6 +13,7 @@ import io.penstock.broker.mqtt.port.RetainedPage;
 import io.penstock.broker.mqtt.port.SessionListener;
 import io.penstock.broker.mqtt.port.TopicSubscription;
 import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.mqtt.deadletter.DeadLetterClient;
 import io.penstock.jetstream.mqtt.retained.RetainedClient;
 import io.penstock.jetstream.mqtt.wire.OpenDeliveries;
 import io.penstock.jetstream.mqtt.wire.Push;
@@ -236,6 +238,30 @@ final class NodeSession implements MqttSession, AccountLinks.Member {
         } else {
             done.accept(error == null ? Result.OK : new Result.Failed<>(failure(error), error.description()));
         }
+    }
+
+    @Override
+    public void delayRetainedReads(Consumer<Result<Runnable>> done) {
+        ifOpen(() -> links.retained().delayReads(end -> {
+            if (end == null) {
+                timeOut();
+            } else {
+                done.accept(new Result.Done<>(() -> links.loop().execute(end)));
+            }
+        }));
+    }
+
+    @Override
+    public void keep(DeadLetter letter, Consumer<Result<Void>> done) {
+        ifOpen(() -> links.deadLetters().keep(letter, outcome -> {
+            if (outcome == DeadLetterClient.Outcome.DISCARDED) {
+                links.count(Loss.DEAD_LETTER_DISCARDED);
+            }
+            done.accept(
+                    outcome == DeadLetterClient.Outcome.UNKNOWN
+                            ? new Result.Failed<>(Failure.UNAVAILABLE, NO_LEADER)
+                            : Result.OK);
+        }));
     }
 
     private long ttlSeconds(MqttMessage message) {

@@ -307,7 +307,7 @@ class StreamsWireTest {
     private void deleteMqtt() throws IOException {
         for (Installation.Region region : nodes.regions()) {
             try (Link there = nodes.link("a", region)) {
-                for (String name : MqttStreams.NAMES) {
+                for (String name : List.of(MqttStreams.QUEUE, MqttStreams.RETAINED)) {
                     there.api("STREAM.DELETE." + name, Json.object());
                 }
             }
