@@ -84,6 +84,7 @@ final class MessageProperties {
             case MqttHeaders.CONTENT_TYPE -> contentType = PublishHeaders.unescape(value);
             case MqttHeaders.RESPONSE_TOPIC -> responseTopic = PublishHeaders.unescape(value);
             case MqttHeaders.CORRELATION -> correlation = base64(value);
+            case PublishHeaders.SCHEMA_ID -> addUserProperty(name, value);
             case MqttHeaders.PROPERTY -> {
                 int equals = value.indexOf('=');
                 if (equals >= 0) {

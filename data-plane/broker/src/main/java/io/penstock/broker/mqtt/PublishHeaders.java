@@ -17,6 +17,9 @@ final class PublishHeaders {
     /** Leaves room for the server's own headers within the 64 KiB that a stream stores. */
     static final int MAX_BYTES = 60 * 1024;
 
+    /** The one reserved name that a client may set. A stream reads the message with the schema of this id. */
+    static final String SCHEMA_ID = "Penstock-Schema-Id";
+
     private static final byte[][] PLAIN = new byte[6][];
     private static final HexFormat HEX = HexFormat.of().withUpperCase();
 
@@ -57,7 +60,9 @@ final class PublishHeaders {
         }
         for (Object property : properties.getProperties(MqttProperties.USER_PROPERTY)) {
             StringPair pair = ((UserProperty) property).value();
-            if (isFreeName(pair.key) && isPlainValue(pair.value)) {
+            if (pair.key.strip().equalsIgnoreCase(SCHEMA_ID) && isPlainValue(pair.value.strip())) {
+                add(block, SCHEMA_ID, pair.value.strip());
+            } else if (isFreeName(pair.key) && isPlainValue(pair.value)) {
                 add(block, pair.key, pair.value);
             } else {
                 add(block, MqttHeaders.PROPERTY, escape(pair.key).replace("=", "%3D") + "=" + escape(pair.value));
