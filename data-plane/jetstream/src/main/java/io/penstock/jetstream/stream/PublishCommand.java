@@ -2,6 +2,8 @@ package io.penstock.jetstream.stream;
 
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.StreamTrace;
+import io.penstock.broker.routing.ManagementSubjects;
+import io.penstock.jetstream.account.Messages;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.BatchRecord;
 import io.penstock.jetstream.state.CounterUpdates;
@@ -13,13 +15,16 @@ import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.consumer.ProducerSequences;
 import io.penstock.jetstream.state.counter.Counter;
 import io.penstock.jetstream.state.header.BatchPart;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.header.LegacyHeaders;
 import io.penstock.jetstream.state.header.ProducerPart;
+import io.penstock.jetstream.stream.mqtt.AddedHeaders;
 import io.penstock.jetstream.stream.schema.GatedPublish;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.OwnError;
+import io.penstock.protocol.mqtt.MqttHeaders;
 import java.util.Arrays;
 import java.util.function.Consumer;
 
@@ -64,6 +69,9 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
     /** Null unless the message is traced. */
     private final StreamTrace trace;
 
+    /** Whether it came from MQTT and lost the headers that say so. Set before the loop sees it. */
+    private boolean trimmed;
+
     private int growth;
     private StreamQuota.Verdict verdict = StreamQuota.Verdict.OPEN;
 
@@ -99,7 +107,8 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
     static PublishCommand of(
             StreamWriter stream, Consumer<PublishCommand> intake, InboundMessage message, long arrival) {
         String subject = message.subject();
-        int headers = message.headersLength();
+        byte[] trimmed = trimmedHeaders(stream.machine().config().maxMsgSize(), message);
+        int headers = trimmed == null ? message.headersLength() : trimmed.length;
         int payload = message.payloadLength();
         int head = 1
                 + ByteWriter.varintBytes(stream.id())
@@ -111,7 +120,9 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         int headersAt = out.reserve(headers);
         int payloadAt = out.reserve(payload);
         byte[] record = out.array();
-        if (headers > 0) {
+        if (trimmed != null) {
+            System.arraycopy(trimmed, 0, record, headersAt, headers);
+        } else if (headers > 0) {
             message.copyHeaders(record, headersAt);
         }
         if (payload > 0) {
@@ -124,7 +135,33 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
             payloadAt = record.length - payload;
             headersAt = payloadAt - stored.length;
         }
-        return new PublishCommand(stream, intake, message, arrival, record, headersAt, payloadAt, producer);
+        PublishCommand command =
+                new PublishCommand(stream, intake, message, arrival, record, headersAt, payloadAt, producer);
+        command.trimmed = trimmed != null;
+        return command;
+    }
+
+    /** Null unless the message fits only without its {@link AddedHeaders}. */
+    private static byte[] trimmedHeaders(int maxMessageBytes, InboundMessage message) {
+        long room = (long) maxMessageBytes - message.payloadLength();
+        return room < 0 || message.headersLength() <= room ? null : AddedHeaders.trim(Messages.headers(message), room);
+    }
+
+    /** Counts the refusal of an MQTT message for which no connection waits. Any thread. */
+    void countIfUnheard(ApiError error) {
+        if ((reply == null || stream.machine().config().noAck())
+                && (trimmed || Headers.value(record, headersOffset, payloadOffset, MqttHeaders.QOS) != null)) {
+            stream.replies().mqttRefusals().count(error);
+        }
+    }
+
+    /** Whether an MQTT connection awaits the answer to a message that would not fit even into the empty stream. */
+    private boolean exceedsStream() {
+        long maxBytes = stream.machine().config().maxBytes();
+        return maxBytes > 0
+                && reply != null
+                && reply.startsWith(ManagementSubjects.STREAM_REPLY_PREFIX)
+                && stream.machine().store().sizeOf(subject.length(), headersLength(), payloadLength()) > maxBytes;
     }
 
     /** Encodes a {@link RecordType#PUBLISH_ONCE} whose payload is {@code bytes} from {@code offset} on. */
@@ -306,6 +343,15 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
                 && published.error.errCode() == JsError.STREAM_WRONG_LAST_SEQUENCE_CONSTANT.code()) {
             published.error = OwnError.PRODUCER_OUT_OF_ORDER.of(
                     "producer sequence " + producer.previous() + " must be stored before " + producer.sequence());
+        }
+        if (result instanceof PublishResult published && published.error != null) {
+            if (published.error.errCode() == JsError.STREAM_STORE_FAILED.code() && exceedsStream()) {
+                // The error of a full stream would make the device send the message for ever.
+                published.error = JsError.STREAM_MESSAGE_EXCEEDS_MAXIMUM.of();
+            }
+            countIfUnheard(published.error);
+        } else if (result instanceof ApplyResult.Refused refused) {
+            countIfUnheard(refused.error());
         }
         if (trace != null) {
             traceOutcome(result);

@@ -75,6 +75,7 @@ final class PublishPipeline {
         if (command.isOnlyTraced()) {
             return;
         }
+        command.countIfUnheard(JsError.STREAM_TOO_MANY_REQUESTS.of());
         if (message.reply() != null) {
             String reply = message.reply();
             loop.execute(() -> writer.replies().overloaded(reply));
@@ -235,6 +236,7 @@ final class PublishPipeline {
             command.applied(repeat);
         } else {
             command.traceRefusal(refused);
+            command.countIfUnheard(refused);
             command.drop();
             writer.refuse(command.reply(), refused);
         }

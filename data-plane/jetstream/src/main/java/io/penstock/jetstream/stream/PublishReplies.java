@@ -7,6 +7,7 @@ import io.penstock.jetstream.state.BatchResult;
 import io.penstock.jetstream.state.PublishResult;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.stream.mqtt.UnheardRefusals;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -22,6 +23,7 @@ final class PublishReplies {
     private final StreamMachine machine;
     private final PubAcks pubAcks;
     private final Republisher republisher;
+    private final UnheardRefusals mqttRefusals;
     private final Runnable recordLatency = this::recordLatency;
 
     /** Publishes that were answered in this turn, and when the oldest of them arrived. */
@@ -37,6 +39,12 @@ final class PublishReplies {
         this.machine = machine;
         this.pubAcks = new PubAcks(machine.config().name(), domain);
         this.republisher = new Republisher(account, machine);
+        this.mqttRefusals = new UnheardRefusals(account);
+    }
+
+    /** Any thread. */
+    UnheardRefusals mqttRefusals() {
+        return mqttRefusals;
     }
 
     void reconfigured() {
