@@ -5,6 +5,7 @@ import io.penstock.broker.Management;
 import io.penstock.broker.client.Publisher;
 import io.penstock.broker.client.UserConnection;
 import io.penstock.broker.internal.ReadPause;
+import io.penstock.broker.mqtt.port.DeadLetter;
 import io.penstock.broker.mqtt.port.Failure;
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.broker.mqtt.port.MqttSession;
@@ -32,10 +33,15 @@ final class Publishes {
     private static final Refusal UNKNOWN_ID = new Refusal(Reason.PACKET_ID_NOT_FOUND, null);
 
     private enum Step {
+        /** Retains the message, or delays reads of retained messages if a stream may yet refuse it. */
         RETAIN,
         QUEUE,
         /** Routes the live copy, and waits for the tenant's stream if one takes it. */
         ROUTE,
+        /** Retains a message that waited for its stream, unless that refused it. */
+        RETAIN_ACCEPTED,
+        /** Keeps a refused message as a dead letter if the client cannot be told. */
+        KEEP,
         /** Frees the packet id of a refused QoS 2 publish, for which version 5 sends no PUBREL. */
         FREE_ID
     }
@@ -44,8 +50,11 @@ final class Publishes {
 
     /** A publish, a PUBREL, or a task that waits for the publishes before it. */
     private static final class Pending {
-        /** Null if there is nothing to store or route. */
+        /** Null if there is nothing to store, route or keep. */
         MqttMessage message;
+
+        /** A topic that has no subject, or null. */
+        String invalidTopic;
 
         /** Null at QoS 0. */
         MqttMessageType answer;
@@ -58,6 +67,20 @@ final class Publishes {
         Refusal refusal;
         Runnable task;
         boolean waiting;
+
+        /** Not null while the message waits for {@link Step#RETAIN_ACCEPTED}. */
+        Runnable resumeReads;
+
+        /** Whether the tenant's stream has stored the message. */
+        boolean inStream;
+
+        boolean removesRetained() {
+            return retain && message.payload().length == 0;
+        }
+
+        long bytes() {
+            return message == null ? 0 : message.size() + (invalidTopic == null ? 0 : 2L * invalidTopic.length());
+        }
     }
 
     private final AttachedClient client;
@@ -69,6 +92,10 @@ final class Publishes {
     private final List<ArrayDeque<Pending>> inStep = new ArrayList<>(STEPS.length);
     private int count;
     private long bytes;
+
+    /** The retained messages that wait for a stream. Later ones wait too, so that they are retained in order. */
+    private int retainedLater;
+
     private ReadPause pause;
     private boolean advancing;
 
@@ -88,7 +115,7 @@ final class Publishes {
         publisher.count(packet.sentLength());
         if (packet.topicError != null) {
             connection.refuse("Invalid MQTT Topic: " + packet.topicError);
-            add(packet, null, new Refusal(Reason.TOPIC_INVALID, packet.topicError));
+            refuse(packet, "", new Refusal(Reason.TOPIC_INVALID, packet.topicError));
             return;
         }
         Publisher.Verdict verdict;
@@ -120,9 +147,9 @@ final class Publishes {
             case ROUTE -> add(packet, new MqttMessage(subject, packet.headers, packet.payload.toArray()), null);
             case DROPPED -> add(packet, null, null);
             case DENIED ->
-                add(
+                refuse(
                         packet,
-                        null,
+                        subject,
                         new Refusal(
                                 Reason.NOT_AUTHORIZED, "this user may not publish to " + MqttTopics.toTopic(subject)));
             case RESTRICTED ->
@@ -145,9 +172,21 @@ final class Publishes {
         add(pending);
     }
 
+    private void refuse(PublishPacket packet, String subject, Refusal refusal) {
+        MqttMessage kept =
+                hidesRefusal(packet.qos) ? new MqttMessage(subject, packet.headers, packet.payload.toArray()) : null;
+        add(packet, kept, refusal);
+    }
+
+    /** Version 3.1.1 has no negative acknowledgement. */
+    private boolean hidesRefusal(int qos) {
+        return qos > 0 && !client.terms().version5();
+    }
+
     private void add(PublishPacket packet, MqttMessage message, Refusal refusal) {
         Pending pending = new Pending();
         pending.message = message;
+        pending.invalidTopic = packet.topicError == null ? null : packet.invalidTopic;
         pending.refusal = refusal;
         pending.qos = packet.qos;
         pending.packetId = packet.packetId;
@@ -165,7 +204,7 @@ final class Publishes {
         }
         connection.lane.spend(16);
         count++;
-        bytes += pending.message == null ? 0 : pending.message.size();
+        bytes += pending.bytes();
         enter(0, pending);
         advance();
         if (pause == null && (count > MAX_UNANSWERED || bytes > MAX_UNANSWERED_BYTES)) {
@@ -204,7 +243,7 @@ final class Publishes {
         switch (STEPS[step]) {
             case RETAIN -> {
                 if (proceeds && pending.retain) {
-                    session.retain(pending.message, await(pending, _ -> {}));
+                    retainOrDelay(pending);
                 }
             }
             case QUEUE -> {
@@ -223,6 +262,16 @@ final class Publishes {
                     route(pending);
                 }
             }
+            case RETAIN_ACCEPTED -> {
+                if (pending.resumeReads != null) {
+                    retainAccepted(pending);
+                }
+            }
+            case KEEP -> {
+                if (pending.refusal != null && hidesRefusal(pending.qos) && !pending.inStream && !closes(pending)) {
+                    session.keep(deadLetter(pending), await(pending, _ -> {}));
+                }
+            }
             case FREE_ID -> {
                 if (pending.qos == 2
                         && pending.refusal != null
@@ -232,6 +281,37 @@ final class Publishes {
                 }
             }
         }
+    }
+
+    private void retainOrDelay(Pending pending) {
+        if (retainedLater == 0 && !hasStream(pending.message.subject(), null)) {
+            session.retain(pending.message, await(pending, _ -> {}));
+            return;
+        }
+        retainedLater++;
+        pending.resumeReads = () -> {};
+        session.delayRetainedReads(await(pending, resume -> pending.resumeReads = resume));
+    }
+
+    private void retainAccepted(Pending pending) {
+        retainedLater--;
+        if (pending.refusal == null) {
+            session.retain(pending.message, await(pending, _ -> {}));
+        }
+        // Reads follow the writes that were requested before them.
+        pending.resumeReads.run();
+        pending.resumeReads = null;
+    }
+
+    private DeadLetter deadLetter(Pending pending) {
+        MqttMessage message = pending.message;
+        byte[] headers = withMessageId(message.headers(), pending.queued);
+        return new DeadLetter(
+                pending.refusal.loss(),
+                pending.refusal.text(),
+                client.terms().clientId(),
+                pending.invalidTopic,
+                new MqttMessage(message.subject(), headers, message.payload()));
     }
 
     private <T> Consumer<Result<T>> await(Pending pending, Consumer<T> onDone) {
@@ -272,9 +352,10 @@ final class Publishes {
     private void route(Pending pending) {
         String subject = pending.message.subject();
         String reply = pending.reply;
-        if ((pending.qos > 0 || reply != null) && hasStream(subject, pending.queued)) {
+        boolean needsAnswer = pending.qos > 0 || pending.resumeReads != null;
+        if ((needsAnswer || reply != null) && hasStream(subject, pending.queued)) {
             // The stream would send its acknowledgement to a response topic, so that travels only as a header.
-            pending.waiting = pending.qos > 0;
+            pending.waiting = needsAnswer;
             reply = pending.waiting ? streams.expect(refusal -> stored(pending, refusal)) : null;
         }
         Envelope message = publisher.open();
@@ -283,8 +364,7 @@ final class Publishes {
             message.setReply(reply);
             message.content().set(liveHeaders(pending), pending.message.payload());
             if (publisher.route(message) == 0 && pending.waiting) {
-                pending.refusal = StreamAcks.NO_ANSWER;
-                pending.waiting = false;
+                streams.settle(reply, StreamAcks.NO_ANSWER);
             }
         } finally {
             publisher.end(message);
@@ -296,8 +376,11 @@ final class Publishes {
         return !Management.isApi(subject) && ((queued != null && queued.hasStream()) || session.hasStream(subject));
     }
 
+    /** QoS 0 promises nothing about the stream, and the removal of a retained message has nothing for it to lose. */
     private void stored(Pending pending, Refusal refusal) {
-        pending.refusal = refusal;
+        boolean ignored = refusal != null && (refusal.isUncertain() ? pending.qos == 0 : pending.removesRetained());
+        pending.refusal = ignored ? null : refusal;
+        pending.inStream = refusal == null;
         pending.waiting = false;
         advance();
     }
@@ -309,21 +392,25 @@ final class Publishes {
         }
         headers = PublishHeaders.with(
                 headers, MqttHeaders.QUEUED, MqttHeaders.queuedMark(client.queueId(), pending.message.subject()));
-        if (pending.queued.messageId() != null) {
-            headers = PublishHeaders.with(headers, "Nats-Msg-Id", pending.queued.messageId());
-        }
+        headers = withMessageId(headers, pending.queued);
         return pending.queued.repeated() ? PublishHeaders.with(headers, MqttHeaders.REPEATED, "1") : headers;
     }
 
-    /** Version 3.1.1 has no negative acknowledgement, so only a close makes its client try again. */
+    private static byte[] withMessageId(byte[] headers, Queued queued) {
+        return queued == null || queued.messageId() == null
+                ? headers
+                : PublishHeaders.with(headers, "Nats-Msg-Id", queued.messageId());
+    }
+
+    /** Only a close makes a client of version 3.1.1 try again. It must not repeat what its stream has stored. */
     private boolean closes(Pending pending) {
         return pending.refusal.isUncertain()
-                || (!client.terms().version5() && pending.qos > 0 && pending.refusal.reason() == Reason.QUOTA_EXCEEDED);
+                || (hidesRefusal(pending.qos) && !pending.inStream && pending.refusal.reason() == Reason.QUOTA_EXCEEDED);
     }
 
     private void answer(Pending pending) {
         count--;
-        bytes -= pending.message == null ? 0 : pending.message.size();
+        bytes -= pending.bytes();
         Refusal refusal = pending.refusal;
         if (refusal != null && !refusal.isUncertain() && pending.answer != MqttMessageType.PUBCOMP) {
             session.count(refusal.loss());
@@ -346,7 +433,10 @@ final class Publishes {
     }
 
     void close() {
-        inStep.forEach(ArrayDeque::clear);
+        for (ArrayDeque<Pending> queue : inStep) {
+            queue.stream().filter(pending -> pending.resumeReads != null).forEach(pending -> pending.resumeReads.run());
+            queue.clear();
+        }
         streams.close();
     }
 }

@@ -4,11 +4,11 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.mqtt.port.Failure;
 import io.penstock.broker.routing.ManagementSubjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
-import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.OwnError;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -24,13 +24,6 @@ final class StreamAcks {
 
     private static final Set<Integer> SCHEMA_ERRORS = Set.of(
             OwnError.SCHEMA_VIOLATION.code(), OwnError.SCHEMA_UNKNOWN_ID.code(), OwnError.SCHEMA_TOO_COSTLY.code());
-    private static final Set<Integer> LIMIT_ERRORS = Set.of(
-            JsError.ACCOUNT_RESOURCES_EXCEEDED.code(),
-            JsError.INSUFFICIENT_RESOURCES.code(),
-            JsError.MEMORY_RESOURCES_EXCEEDED.code(),
-            JsError.STORAGE_RESOURCES_EXCEEDED.code(),
-            JsError.STREAM_STORE_FAILED.code(),
-            JsError.NO_LIMITS.code());
 
     record PubAck(@JsonProperty("error") ApiError error) {}
 
@@ -69,7 +62,8 @@ final class StreamAcks {
         return reply;
     }
 
-    private void settle(String reply, Refusal refusal) {
+    /** Gives a message its outcome, unless it has one. */
+    void settle(String reply, Refusal refusal) {
         Awaited awaited = byReply.remove(reply);
         if (awaited != null) {
             awaited.timeout.cancel(false);
@@ -85,14 +79,8 @@ final class StreamAcks {
         if (error == null) {
             return NO_ANSWER;
         }
-        if (SCHEMA_ERRORS.contains(error.errCode())) {
-            return new Refusal(Reason.PAYLOAD_INVALID, error.description());
-        }
-        if (LIMIT_ERRORS.contains(error.errCode())) {
-            return new Refusal(Reason.QUOTA_EXCEEDED, error.description());
-        }
-        boolean temporary = error.code() >= 500 || error.code() == 429 || error.code() == 409;
-        return new Refusal(temporary ? Reason.SERVER_BUSY : Reason.IMPLEMENTATION_SPECIFIC, error.description());
+        Reason reason = SCHEMA_ERRORS.contains(error.errCode()) ? Reason.PAYLOAD_INVALID : Reason.of(Failure.of(error));
+        return new Refusal(reason, error.description());
     }
 
     /** Returns null for a status message, which has no body. */

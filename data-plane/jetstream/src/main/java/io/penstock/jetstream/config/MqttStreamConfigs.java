@@ -28,6 +28,10 @@ public final class MqttStreamConfigs {
             return withDefaultSize(
                     config.retention(RetentionPolicy.INTEREST).build(), queueBytes(limits, replicas, nodeBytes));
         }
+        if (asked.name().equals(MqttStreams.DEAD_LETTERS)) {
+            // The leader applies the bound, which follows the account's limits.
+            return config.build();
+        }
         return config.maxMsgs(MqttStreams.MAX_RETAINED_TOPICS)
                 .maxMsgsPerSubject(1)
                 .discard(DiscardPolicy.NEW)

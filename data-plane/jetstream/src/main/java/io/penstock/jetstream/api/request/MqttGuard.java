@@ -1,16 +1,25 @@
 package io.penstock.jetstream.api.request;
 
+import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.ApiSubjects;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.OwnError;
 import io.penstock.protocol.mqtt.MqttStreams;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Keeps tenants' API requests away from the MQTT streams, whose messages are subject to each device's permissions. */
 public final class MqttGuard {
     /** Has only counts. Without a control plane, clients have no other way to see dropped messages. */
     private static final String STATUS = "$JS.API.STREAM.MQTT_STATUS." + MqttStreams.QUEUE;
+
+    /** For the same reason, accounts outside the service can read and remove their dead letters. */
+    private static final Set<String> DEAD_LETTER_REQUESTS = Stream.of("INFO", "MSG.GET", "MSG.DELETE", "PURGE")
+            .map(verb -> "$JS.API.STREAM." + verb + "." + MqttStreams.DEAD_LETTERS)
+            .collect(Collectors.toUnmodifiableSet());
 
     private MqttGuard() {}
 
@@ -20,7 +29,11 @@ public final class MqttGuard {
         if (!MqttStreams.isMqtt(stream) || call.subject().equals(STATUS)) {
             return false;
         }
-        // Dead letters travel with a management inbox too, but on a tenant's behalf.
+        JetStreamLimits limits = call.account().limits();
+        if (DEAD_LETTER_REQUESTS.contains(call.subject()) && limits != null && !limits.pooled()) {
+            return false;
+        }
+        // Consumers' dead letters travel with a management inbox too, but on a tenant's behalf.
         if (call.subject().startsWith("$JS.API.STREAM.LETTERS.") || ApiSubjects.asksForMessages(call.subject())) {
             return true;
         }

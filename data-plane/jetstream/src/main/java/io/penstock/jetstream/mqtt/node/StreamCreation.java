@@ -17,10 +17,11 @@ import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks the JetStream API for an account's MQTT streams; the catalog chooses their configuration. Owned by the loop. */
+/** Asks the JetStream API for the queue and the retained store; the catalog chooses their configuration. Owned by the loop. */
 final class StreamCreation {
     private static final Logger LOG = LoggerFactory.getLogger(StreamCreation.class);
     private static final long RETRY_NANOS = 1_000_000_000L;
@@ -40,8 +41,9 @@ final class StreamCreation {
 
     /** Asks at most once a second. */
     void createMissing() {
-        List<String> missing =
-                MqttStreams.NAMES.stream().filter(name -> !exists(name)).toList();
+        List<String> missing = Stream.of(MqttStreams.QUEUE, MqttStreams.RETAINED)
+                .filter(name -> !exists(name))
+                .toList();
         if (asking || missing.isEmpty() || account.client() == null) {
             return;
         }

@@ -20,6 +20,7 @@ public final class RetainedClient {
     private static final long TIMEOUT_NANOS = 15_000_000_000L;
 
     private final LinkClient link;
+    private long delays;
 
     public RetainedClient(AccountContext account) {
         this(account, () -> {});
@@ -73,12 +74,36 @@ public final class RetainedClient {
                 reply -> done.accept(reply == null ? UNAVAILABLE : RetainedWire.readOutcome(reply)));
     }
 
+    /**
+     * Makes the reads of all nodes wait for a message that may be stored soon; see {@link ReadDelays}.
+     *
+     * @param done gets what ends the delay, or null if the stream is unavailable
+     */
+    public void delayReads(Consumer<Runnable> done) {
+        long number = ++delays;
+        Runnable end = () -> link.ask(delay(RetainedWire.END_DELAY, number), ReadDelays.MAX_DELAY_NANOS, _ -> {});
+        link.ask(
+                delay(RetainedWire.BEGIN_DELAY, number),
+                TIMEOUT_NANOS,
+                reply -> done.accept(reply == null ? null : end));
+    }
+
+    private static byte[] delay(int change, long number) {
+        return readRequest(">", RetainedPage.Cursor.BOUNDS)
+                .u8(change)
+                .varint(number)
+                .toBytes();
+    }
+
+    private static ByteWriter readRequest(String pattern, RetainedPage.Cursor from) {
+        ByteWriter out = new ByteWriter(32 + pattern.length());
+        return RetainedWire.cursor(out.u8(RetainedWire.READ).latin(pattern), from);
+    }
+
     /** @param done gets null if the stream is unavailable */
     public void read(String pattern, RetainedPage.Cursor from, Consumer<RetainedPage> done) {
-        ByteWriter out =
-                new ByteWriter(32 + pattern.length()).u8(RetainedWire.READ).latin(pattern);
         link.ask(
-                RetainedWire.cursor(out, from).toBytes(),
+                readRequest(pattern, from).toBytes(),
                 TIMEOUT_NANOS,
                 reply -> done.accept(reply == null || !reply.hasMore() ? null : RetainedWire.readPage(reply)));
     }

@@ -23,10 +23,12 @@ public final class RetainedLeader implements StreamFeature, LinkServer.Handler {
     private final StreamLeader stream;
     private final LinkServer server;
     private final Map<Peer, RetainedReads> reads = new HashMap<>();
+    private final ReadDelays delays;
 
     public RetainedLeader(StreamLeader stream) {
         this.stream = stream;
         this.server = new LinkServer(stream, this);
+        this.delays = new ReadDelays(stream.group().loop());
     }
 
     @Override
@@ -37,6 +39,7 @@ public final class RetainedLeader implements StreamFeature, LinkServer.Handler {
     @Override
     public void stop() {
         server.stop();
+        delays.clear();
     }
 
     @Override
@@ -63,9 +66,22 @@ public final class RetainedLeader implements StreamFeature, LinkServer.Handler {
             case RetainedWire.READ -> {
                 RetainedReads ofPeer = reads.get(peer);
                 RetainedReads.Read read = new RetainedReads.Read(body.latin(), RetainedWire.readCursor(body), reply);
-                stream.afterPending(() -> ofPeer.add(read));
+                if (body.hasMore()) {
+                    delay(body.u8(), new ReadDelays.Id(peer.node(), body.varint()));
+                    reply.accept(RetainedWire.outcome(null));
+                } else {
+                    delays.afterOpen(() -> stream.afterPending(() -> ofPeer.add(read)));
+                }
             }
             default -> throw new IllegalArgumentException("unknown request " + kind);
+        }
+    }
+
+    private void delay(int change, ReadDelays.Id id) {
+        if (change == RetainedWire.BEGIN_DELAY) {
+            delays.begin(id);
+        } else {
+            delays.end(id);
         }
     }
 
