@@ -10,6 +10,7 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.mqtt.MqttDrop;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
 import io.penstock.jetstream.stream.PubAcks;
+import io.penstock.jetstream.stream.mqtt.UnheardRefusals;
 import io.penstock.jetstream.stream.usage.Ingest;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteWriter;
@@ -63,7 +64,23 @@ final class Sends {
 
     void start() {
         copies.start();
-        interest.only(Map.of(PREFIX + ">", this::receive));
+        interest.only(Map.of(PREFIX + ">", this::receive, UnheardRefusals.SUBJECT, this::countUnheard));
+    }
+
+    /** Takes a report of one of the account's streams, on any thread. */
+    private void countUnheard(InboundMessage inbound) {
+        if (!inbound.subject().equals(UnheardRefusals.SUBJECT)) {
+            return;
+        }
+        UnheardRefusals.Report report = UnheardRefusals.Report.decode(Messages.payload(inbound));
+        loop.execute(() -> {
+            if (report.rejected() > 0) {
+                queue.countDropped(MqttDrop.PUBLISH_REJECTED, report.rejected());
+            }
+            if (report.limited() > 0) {
+                queue.countDropped(MqttDrop.PUBLISH_LIMIT, report.limited());
+            }
+        });
     }
 
     void stop() {

@@ -1,11 +1,16 @@
 package io.penstock.jetstream.mqtt.leader;
 
+import io.penstock.broker.mqtt.port.DeadLetter;
+import io.penstock.broker.mqtt.port.Loss;
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.broker.mqtt.port.Will;
 import io.penstock.jetstream.consumer.context.Allowance;
+import io.penstock.jetstream.mqtt.deadletter.DeadLetterClient;
+import io.penstock.jetstream.mqtt.deadletter.DeadLetterClient.Outcome;
 import io.penstock.jetstream.mqtt.retained.RetainedClient;
 import io.penstock.jetstream.mqtt.wire.Fields;
 import io.penstock.jetstream.state.header.HeaderEdits;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.mqtt.MqttDrop;
 import io.penstock.jetstream.state.mqtt.MqttDueWill;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
@@ -16,6 +21,7 @@ import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.mqtt.MqttHeaders;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.function.Consumer;
 
 /** Publishes due wills at least once: each stays in the state until it is retained, queued, routed and stored. */
 final class Wills extends QueueTask {
@@ -23,14 +29,19 @@ final class Wills extends QueueTask {
     private static final int MAX_ACTIVE_BYTES = 1 << 20;
     private static final int MAX_RETAIN_ATTEMPTS = 5;
     private static final int MAX_STREAM_ATTEMPTS = 9;
+    private static final int MAX_KEEP_ATTEMPTS = 5;
     private static final long RETRY_NANOS = 1_000_000_000L;
     private static final long MAX_ATTACH_WAIT_NANOS = 2_000_000_000L;
+
+    /** Shorter than the wait of an attach, so that a silent stream cannot put a will behind its device's next message. */
+    private static final long MAX_RETAIN_WAIT_NANOS = 1_000_000_000L;
 
     private record Follower(long epoch, Runnable action) {}
 
     private final QueueContext queue;
     private final RetainedClient retained;
     private final LiveCopies copies;
+    private final DeadLetterClient deadLetters;
     /** Each with what cancels its time limit. */
     private final LinkedHashMap<Follower, Runnable> followers = new LinkedHashMap<>();
 
@@ -43,6 +54,7 @@ final class Wills extends QueueTask {
         this.queue = queue;
         this.retained = retained;
         this.copies = new LiveCopies(queue);
+        this.deadLetters = new DeadLetterClient(queue.account(), queue.stream().group()::assignments);
     }
 
     void start() {
@@ -52,6 +64,7 @@ final class Wills extends QueueTask {
 
     void stop() {
         copies.stop();
+        deadLetters.close();
     }
 
     /** Runs an action once the wills that were due before a session's epoch began are published, or take too long. */
@@ -108,75 +121,190 @@ final class Wills extends QueueTask {
         active++;
         activeBytes += due.message().length;
         Will will = Fields.will(new ByteReader(due.message()));
-        MqttMessage message = will.message();
-        if (will.expirySeconds() >= 0) {
-            long expires = queue.stream().group().loop().now() / 1_000_000 + will.expirySeconds() * 1_000;
-            message = with(message, MqttHeaders.EXPIRES, Long.toString(expires));
-        }
+        MqttMessage message = withExpiry(will);
         // A will that is queued already was retained by an earlier leader.
-        if (will.retain() && due.sequence() == 0) {
-            retain(due, will, message, 1);
-        } else {
+        if (!will.retain() || due.sequence() != 0) {
             enqueue(due, will, message);
+        } else if (removesRetained(message) || !hasStream(message)) {
+            retain(will, message, 1, () -> enqueue(due, will, message));
+        } else {
+            retained.delayReads(resume -> {
+                if (queue.isOpen()) {
+                    new RetainedAfterStream(due, will, message, resume).start();
+                }
+            });
         }
     }
 
-    private void retain(MqttDueWill due, Will will, MqttMessage message, int attempt) {
+    private MqttMessage withExpiry(Will will) {
+        long expires = queue.stream().group().loop().now() / 1_000_000 + will.expirySeconds() * 1_000;
+        return will.expirySeconds() < 0
+                ? will.message()
+                : with(will.message(), MqttHeaders.EXPIRES, Long.toString(expires));
+    }
+
+    private static boolean removesRetained(MqttMessage message) {
+        return message.payload().length == 0 && Headers.value(message.headers(), MqttHeaders.RETAIN) != null;
+    }
+
+    private boolean hasStream(MqttMessage message) {
+        return queue.account().node().catalog().acknowledges(queue.account().shared(), message.subject());
+    }
+
+    private void retain(Will will, MqttMessage message, int attempt, Runnable then) {
         long ttl = will.expirySeconds() < 0 ? 0 : Math.max(1, will.expirySeconds());
         retained.store(message.subject(), message.headers(), message.payload(), ttl, error -> {
             if (error != null && error.code() == 503 && attempt < MAX_RETAIN_ATTEMPTS) {
-                queue.later(RETRY_NANOS, () -> retain(due, will, message, attempt + 1));
+                queue.later(RETRY_NANOS, () -> retain(will, message, attempt + 1, then));
             } else if (queue.isOpen()) {
                 if (error != null) {
                     queue.countDropped(MqttDrop.PUBLISH_LIMIT, 1);
                 }
-                enqueue(due, will, message);
+                then.run();
             }
         });
     }
 
     private void enqueue(MqttDueWill due, Will will, MqttMessage message) {
-        if (will.qos() == 0) {
+        if (will.qos() == 0 && !hasStream(message)) {
             queue.route(message, false, null);
             finish(due, () -> deactivate(due));
             return;
         }
-        MqttMessage live = with(message, "Nats-Msg-Id", "mqtt-" + Long.toHexString(queue.id()) + "-will-" + due.id());
-        if (due.sequence() != 0) {
-            route(due, live, true);
+        MqttMessage live = liveCopy(due, will, message);
+        if (will.qos() == 0 || due.sequence() != 0) {
+            route(due, will, live, will.qos() > 0);
             return;
         }
+        // A mark that fits no queue still tells leaf links that the will is ours.
+        store(due, message, queued -> route(due, will, queued ? live : with(live, MqttHeaders.QUEUED, "0"), queued));
+    }
+
+    private MqttMessage liveCopy(MqttDueWill due, Will will, MqttMessage message) {
+        return will.qos() == 0
+                ? message
+                : with(message, "Nats-Msg-Id", "mqtt-" + Long.toHexString(queue.id()) + "-will-" + due.id());
+    }
+
+    /** @param done is told whether the queue took the will */
+    private void store(MqttDueWill due, MqttMessage message, Consumer<Boolean> done) {
         MqttRecord.Message stored = MqttRecord.Message.of(message.subject(), message.headers(), message.payload());
         queue.write(new MqttRecord.QueueWill(due.id(), stored), outcome -> {
             boolean refused = outcome instanceof MqttOutcome.Refused;
             if (refused) {
                 queue.countDropped(MqttDrop.PUBLISH_LIMIT, 1);
             }
-            // A mark that fits no queue still tells leaf links that the will is ours.
-            route(due, refused ? with(live, MqttHeaders.QUEUED, "0") : live, !refused);
+            done.accept(!refused);
         });
     }
 
-    /** A will that waits for the tenant's stream makes room for the next, whose subscribers need not wait too. */
-    private void route(MqttDueWill due, MqttMessage message, boolean queued) {
+    private void route(MqttDueWill due, Will will, MqttMessage message, boolean queued) {
+        Runnable done = awaitStream(due, message);
+        copies.route(message, queued, error -> routed(will, message, 1, error, done));
+    }
+
+    /**
+     * A will that waits for the tenant's stream makes room for the next, whose subscribers need not wait too.
+     *
+     * @return what finishes the will
+     */
+    private Runnable awaitStream(MqttDueWill due, MqttMessage message) {
         Runnable release = copies.hold(message.size());
         deactivate(due);
         wake();
-        Runnable done = () -> finish(due, release);
-        copies.route(message, queued, error -> routed(message, 1, error, done));
+        return () -> finish(due, release);
     }
 
-    private void routed(MqttMessage message, int attempt, ApiError error, Runnable done) {
-        if (error != null && isTemporary(error) && attempt < MAX_STREAM_ATTEMPTS) {
+    private void routed(Will will, MqttMessage message, int attempt, ApiError error, Runnable done) {
+        if (error != null && isTemporary(error) && will.qos() > 0 && attempt < MAX_STREAM_ATTEMPTS) {
             queue.later(
                     RETRY_NANOS << (attempt - 1),
-                    () -> copies.repeat(message, next -> routed(message, attempt + 1, next, done)));
-            return;
-        }
-        if (error != null && !error.equals(LiveCopies.NO_CATALOG)) {
+                    () -> copies.repeat(message, next -> routed(will, message, attempt + 1, next, done)));
+        } else if (error == null || error.equals(LiveCopies.NO_CATALOG) || removesRetained(message)) {
+            done.run();
+        } else {
             queue.countDropped(MqttDrop.PUBLISH_REJECTED, 1);
+            keep(new DeadLetter(Loss.PUBLISH_REJECTED, error.description(), null, null, message), 1, done);
         }
-        done.run();
+    }
+
+    private void keep(DeadLetter letter, int attempt, Runnable done) {
+        deadLetters.keep(letter, outcome -> {
+            if (outcome == Outcome.UNKNOWN && attempt < MAX_KEEP_ATTEMPTS) {
+                queue.later(RETRY_NANOS, () -> keep(letter, attempt + 1, done));
+                return;
+            }
+            if (outcome == Outcome.UNKNOWN || outcome == Outcome.DISCARDED) {
+                queue.countDropped(MqttDrop.DEAD_LETTER_DISCARDED, 1);
+            }
+            done.run();
+        });
+    }
+
+    /**
+     * Publishes a retained will that the tenant's stream may refuse. It is routed first, then retained unless the stream
+     * refused it, and queued last, since the next leader takes a queued will for a retained one.
+     */
+    private final class RetainedAfterStream {
+        private final MqttDueWill due;
+        private final Will will;
+        private final MqttMessage message;
+
+        /** Null if reads could not be delayed. */
+        private final Runnable resumeReads;
+
+        private Runnable finish;
+        private boolean decided;
+
+        /** The tenant's stream, and the MQTT streams. */
+        private int partsLeft = 2;
+
+        RetainedAfterStream(MqttDueWill due, Will will, MqttMessage message, Runnable resumeReads) {
+            this.due = due;
+            this.will = will;
+            this.message = message;
+            this.resumeReads = resumeReads;
+        }
+
+        void start() {
+            MqttMessage live = liveCopy(due, will, message);
+            finish = awaitStream(due, live);
+            Runnable cancel = queue.later(MAX_RETAIN_WAIT_NANOS, () -> decide(true));
+            copies.route(live, will.qos() > 0, error -> {
+                cancel.run();
+                decide(error == null || isTemporary(error));
+                routed(will, live, 1, error, this::partDone);
+            });
+        }
+
+        private void decide(boolean retains) {
+            if (decided) {
+                return;
+            }
+            decided = true;
+            if (retains) {
+                retain(will, message, 1, this::queueIfNeeded);
+            } else {
+                queueIfNeeded();
+            }
+            if (resumeReads != null) {
+                resumeReads.run();
+            }
+        }
+
+        private void queueIfNeeded() {
+            if (will.qos() == 0) {
+                partDone();
+            } else {
+                store(due, message, _ -> partDone());
+            }
+        }
+
+        private void partDone() {
+            if (--partsLeft == 0) {
+                finish.run();
+            }
+        }
     }
 
     /** A full stream also answers 503, but stays full. */
