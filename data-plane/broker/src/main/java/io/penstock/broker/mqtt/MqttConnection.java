@@ -8,7 +8,6 @@ import io.netty.handler.codec.mqtt.MqttProperties.StringProperty;
 import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionInfo;
-import io.penstock.broker.UserLimits;
 import io.penstock.broker.client.ClientContext;
 import io.penstock.broker.client.Publisher;
 import io.penstock.broker.client.RateThrottle;
@@ -40,7 +39,7 @@ public final class MqttConnection extends UserConnection {
     /** The bound of every packet but PUBLISH. */
     private static final int MAX_CONTROL_PACKET_BYTES = 64 * 1024;
 
-    /** Room for the headers that the server adds, which count towards the payload limit of a route or leaf link. */
+    /** Room for the headers that the server adds, which count towards the node's payload limit on routes and leaf links. */
     private static final int OWN_HEADER_BYTES = 256;
 
     /** The heap that the codec and the session's parts take beyond that of a NATS connection. */
@@ -369,8 +368,7 @@ public final class MqttConnection extends UserConnection {
 
     @Override
     protected void limitsChanged(boolean announce) {
-        long ofLinks = UserLimits.lowest(
-                account().limits().maxPayload(), context.options().maxPayload());
+        long ofLinks = context.options().maxPayload();
         maxMessageBytes = (int) Math.min(login.maxPayload(), ofLinks - Math.min(OWN_HEADER_BYTES, ofLinks / 2));
     }
 
