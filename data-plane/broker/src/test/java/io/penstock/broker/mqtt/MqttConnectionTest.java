@@ -220,12 +220,39 @@ class MqttConnectionTest {
         connect(Connect.of(V3, "refused"));
         client.send(Publish.of("refused", "x", 1), 1);
         session.expect("publish refused").accept(new Result.Failed<>(Failure.REJECTED, "never"));
+        session.expect("keep refused").accept(Result.OK);
         client.expect(Packet.Type.PUBACK, 1);
         session.expect("PUBLISH_REJECTED");
         client.send(Publish.of("refused", "x", 1), 2);
         session.expect("publish refused").accept(new Result.Failed<>(Failure.LIMIT, "not now"));
         session.expect("PUBLISH_LIMIT");
         session.expect("detach");
+    }
+
+    @Test
+    void version3GetsNoAcknowledgementUnlessItsDeadLetterIsStored() throws Exception {
+        connect(Connect.of(V3, "unkept"));
+        client.send(Publish.of("unkept", "x", 1), 1);
+        session.expect("publish unkept").accept(new Result.Failed<>(Failure.REJECTED, "never"));
+        session.expect("keep unkept").accept(new Result.Failed<>(Failure.UNAVAILABLE, "no leader"));
+        assertThat(client.read().type()).isEqualTo(Packet.Type.CLOSED);
+    }
+
+    @Test
+    void readsWaitForAMessageThatIsRetainedAfterItsStreamAndAFullStoreRepeatsNothing() throws Exception {
+        connect(Connect.of(V3, "later"));
+        InternalClient server = connection("later").account().internalClient(ConnectionKind.JETSTREAM);
+        byte[] stored = "{\"stream\":\"S\",\"seq\":1}".getBytes(StandardCharsets.UTF_8);
+        try (var _ = server.subscribe("stream.later", (InternalClient.StreamHandler)
+                taken -> server.publish(taken.reply(), null, new byte[0], stored))) {
+            client.send(Publish.of("stream/later", "x", 1).retained(), 1);
+            session.expect("delay reads");
+            session.expect("publish stream.later").accept(QUEUED);
+            session.expect("retain stream.later").accept(new Result.Failed<>(Failure.LIMIT, "full"));
+            session.expect("resume reads");
+            client.expect(Packet.Type.PUBACK, 1);
+            session.expect("PUBLISH_LIMIT");
+        }
     }
 
     @Test
