@@ -173,7 +173,7 @@ class RealMqttTest extends PlanTest {
         });
     }
 
-    private static Answer device(Tenant owner, String name, List<String> publish, List<String> subscribe) {
+    static Answer device(Tenant owner, String name, List<String> publish, List<String> subscribe) {
         return succeeded(owner.api()
                 .post(
                         owner.accountPath() + "/mqtt/devices",
@@ -194,7 +194,7 @@ class RealMqttTest extends PlanTest {
     }
 
     /** Returns the output. The line goes through standard input, which keeps it UTF-8 in any locale. */
-    private static String run(String line) {
+    static String run(String line) {
         try {
             Process shell = new ProcessBuilder("sh").redirectErrorStream(true).start();
             try {

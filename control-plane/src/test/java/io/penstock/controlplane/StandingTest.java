@@ -33,7 +33,7 @@ class StandingTest extends PlanTest {
     /** With every read and all of billing, this is what a suspended organisation may do. */
     private static final Pattern WHILE_SUSPENDED = Pattern.compile("(?!deleteRevocation)(delete|revoke|remove|purge).*"
             + "|closeOrganization|createRevocation|declineOffer|dismissOnboarding"
-            + "|cancelSchedule|cancelRedrive|discardDeadLetters|declineStreamOffer"
+            + "|cancelSchedule|cancelRedrive|discard(Mqtt)?DeadLetters|declineStreamOffer"
             + "|check(Advisor|ScopeTemplate)|(dismiss|restore)Finding|kickConnection|stopCollectingEdgeStream"
             + "|lookUpSchema|check(Schema|Version)Compatibility|resetRegistry.*"
             + "|put(Sso|SignInPolicy)|(start|confirm|verify)SecondFactor");

@@ -27,6 +27,7 @@ public class MqttSeeds implements MatrixSeeds {
         return switch (operationId) {
             case "createMqttDevice" -> Optional.of(device(name));
             case "updateMqtt" -> Optional.of(Map.of("queue_discard", "new"));
+            case "sendMqttDeadLetters", "discardMqttDeadLetters" -> Optional.of(Map.of("sequences", List.of("2")));
             default -> Optional.empty();
         };
     }

@@ -64,6 +64,7 @@ public class TestingBroker implements Broker, Messaging {
                                 .put("subject", "state")
                                 .put("seq", 1)
                                 .put("time", EPOCH));
+        stream(account, MqttStreams.DEAD_LETTERS).messages.putAll(stream(account, MqttStreams.RETAINED).messages);
     }
 
     /** Stores a message as a publish would. */

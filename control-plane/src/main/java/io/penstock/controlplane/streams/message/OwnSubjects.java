@@ -12,7 +12,7 @@ import java.util.List;
  * Keeps publishing and tails to the tenant's own subjects. They use the management connection, which may also call the broker's APIs and
  * hears the control plane's other traffic. Pure.
  */
-final class OwnSubjects {
+public final class OwnSubjects {
     /** Beginnings of the subjects of the broker's APIs, deliveries and replies. */
     private static final List<String> RESERVED = List.of("$JS", "$SYS", "$NRG", "$SHARE", "_INBOX", "_R_.");
 
@@ -25,16 +25,29 @@ final class OwnSubjects {
         if (!SubjectPatterns.isPattern(subject) || !Names.isWellFormed(subject) || Subjects.hasWildcard(subject)) {
             throw invalid("a subject of at most 255 characters, without wildcards and spaces");
         }
-        // A mapping or an import can move any part of a subject to its beginning.
-        if (isReserved(subject) || subject.contains("$JS") || subject.contains("$SYS") || subject.contains("_INBOX.")) {
+        if (hasReservedPart(subject)) {
             throw invalid("a subject that is " + NOT_RESERVED);
         }
         for (SubjectMapping mapping : mappings) {
-            if (Subjects.matches(mapping.subject(), subject)
-                    && mapping.destinations().stream().anyMatch(to -> mayBeReserved(to.subject(), subject))) {
+            if (mayMapToReserved(mapping, subject)) {
                 throw invalid("the mapping of " + mapping.subject() + " may lead to a subject of the broker's own");
             }
         }
+    }
+
+    /** The rule of {@link #requirePublishable}, for a well-formed subject of any length. */
+    public static boolean mayLeadToReserved(String subject, List<SubjectMapping> mappings) {
+        return hasReservedPart(subject) || mappings.stream().anyMatch(mapping -> mayMapToReserved(mapping, subject));
+    }
+
+    /** A mapping or an import can move any part of a subject to its beginning. */
+    private static boolean hasReservedPart(String subject) {
+        return isReserved(subject) || subject.contains("$JS") || subject.contains("$SYS") || subject.contains("_INBOX.");
+    }
+
+    private static boolean mayMapToReserved(SubjectMapping mapping, String subject) {
+        return Subjects.matches(mapping.subject(), subject)
+                && mapping.destinations().stream().anyMatch(to -> mayBeReserved(to.subject(), subject));
     }
 
     private static boolean mayBeReserved(String destination, String subject) {
