@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Reaches an account's two MQTT streams, which the broker creates at first use and leaves out of its lists. */
+/** Reaches an account's MQTT streams, which the broker creates at first use and leaves out of its lists. */
 public final class MqttStorage {
 
     private static final int JETSTREAM_OFF = 10039;
@@ -86,7 +86,7 @@ public final class MqttStorage {
         return jetStream.ensure(account, "STREAM.UPDATE." + MqttStreams.QUEUE, config.put("discard", discard));
     }
 
-    /** Deletes both streams, and the copies that regions made while they were cut off. */
+    /** Deletes the streams, and the copies that regions made while they were cut off. */
     public void delete() {
         for (JsonNode info : infos()) {
             String request = "STREAM.DELETE." + info.at("/config/name").asText();

@@ -26,10 +26,13 @@ final class MqttRules {
         limits(counts, verdicts);
         List<Evidence> dropped = new ArrayList<>();
         List<Evidence> refused = new ArrayList<>();
+        long notKept = 0;
         for (MqttDrops drops : MqttDrops.of(counts)) {
             long recent = trends.observe(
                     new Trends.Counter("mqtt_" + drops.reason(), Target.account(), ""), counts, drops.count());
-            if (recent > 0) {
+            if (drops.countedTwice()) {
+                notKept = recent;
+            } else if (recent > 0) {
                 (drops.refusedOnArrival() ? refused : dropped).add(Evidence.count(drops.description(), recent));
             }
         }
@@ -51,13 +54,15 @@ final class MqttRules {
         if (!refused.isEmpty()) {
             verdicts.found(new Finding(
                     FindingKind.MQTT_PUBLISHES_REFUSED,
-                    Severity.WARNING,
+                    notKept > 0 ? Severity.CRITICAL : Severity.WARNING,
                     Target.account(),
                     "MQTT publishes are refused",
-                    "The broker refused " + total(refused) + window,
+                    "The broker refused " + total(refused) + window
+                            + (notKept > 0 ? " The dead letters had no room for " + Figures.count(notKept) + "." : ""),
                     refused,
                     "Check the devices' topics, the account's limits and the streams that take these topics."
-                            + " MQTT 3.1.1 and QoS 0 give the publisher no reason.",
+                            + " MQTT 3.1.1 and QoS 0 give the publisher no reason."
+                            + " Send or discard the dead letters on the MQTT page.",
                     List.of(),
                     ""));
         }

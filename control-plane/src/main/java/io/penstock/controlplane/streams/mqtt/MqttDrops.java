@@ -26,6 +26,11 @@ public record MqttDrops(
         return reason.startsWith("publish_");
     }
 
+    /** Whether these messages are also counted under the reason for their refusal. */
+    public boolean countedTwice() {
+        return reason.equals("dead_letter_discarded");
+    }
+
     private static String describe(String reason) {
         return switch (reason) {
             case "queue_full" -> "The queue was full";
@@ -35,6 +40,7 @@ public record MqttDrops(
             case "publish_invalid" -> "The topic maps to no subject";
             case "publish_limit" -> "A limit or a restriction was reached";
             case "publish_rejected" -> "A stream or its schema refused the message";
+            case "dead_letter_discarded" -> "Refused, and the dead letters had no room for it";
             default -> reason.replace('_', ' ');
         };
     }

@@ -18,6 +18,7 @@ import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.controlplane.tenants.account.AccountLimits;
 import io.penstock.controlplane.tenants.account.AccountViews;
+import io.penstock.protocol.mqtt.MqttDeadLetters;
 import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.support.web.Etags;
 import io.penstock.support.web.Tagged;
@@ -78,6 +79,12 @@ public class MqttResource {
             long queuedBytes,
             long retainedMessages,
             long retainedBytes,
+            long deadLetters,
+            long deadLetterBytes,
+
+            @Doc("The bound of the dead letters, which follows the account's limits.")
+            long deadLetterMaxBytes,
+
             @Doc("The reasons that have occurred.") List<MqttDrops> dropped,
             long queueMaxBytes,
 
@@ -203,7 +210,7 @@ public class MqttResource {
     @Requires(Permission.STREAMS_WRITE)
     @Endpoint(
             id = "deleteMqttData",
-            summary = "Delete all MQTT sessions, queued and retained messages, and the queue's settings",
+            summary = "Delete all MQTT sessions, queued and retained messages, dead letters, and the queue's settings",
             description =
                     "This cannot be undone. Devices keep their passwords, and the next connection starts afresh in the home region.",
             parameters = "IfMatchRequired")
@@ -219,7 +226,7 @@ public class MqttResource {
                 "consumers",
                 status.sessions(),
                 "messages",
-                Long.toString(status.queuedMessages() + status.retainedMessages()));
+                Long.toString(status.queuedMessages() + status.retainedMessages() + status.deadLetters()));
         if (dryRun) {
             return DryRuns.answer(DryRuns.action(affected));
         }
@@ -241,6 +248,7 @@ public class MqttResource {
     private static MqttStatus status(MqttStorage storage, AccountLimits limits) {
         JsonNode queue = info(storage, MqttStreams.QUEUE);
         JsonNode counts = storage.counts();
+        JsonNode letters = info(storage, MqttStreams.DEAD_LETTERS).path("state");
         QueueSettings settings = QueueSettings.of(queue, limits);
         return new MqttStatus(
                 !queue.isMissingNode(),
@@ -252,6 +260,9 @@ public class MqttResource {
                 queue.at("/state/bytes").asLong(),
                 counts.at("/retained/messages").asLong(),
                 counts.at("/retained/bytes").asLong(),
+                letters.path("messages").asLong(),
+                letters.path("bytes").asLong(),
+                MqttDeadLetters.maxBytes(QueueSettings.defaults(queue, limits).queueMaxBytes()),
                 MqttDrops.of(counts).stream().filter(drops -> drops.count() > 0).toList(),
                 settings.queueMaxBytes(),
                 settings.queueSizeIsDefault(),

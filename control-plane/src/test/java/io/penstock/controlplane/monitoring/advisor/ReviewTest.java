@@ -386,6 +386,15 @@ class ReviewTest {
     }
 
     @Test
+    void refusalsWithoutRoomForADeadLetterAreCriticalAndCountedOnce() {
+        assertThat(check(account(0))).isEmpty();
+        mqtt = Optional.of(SampleOf.json("dropped:{publish_rejected:5,dead_letter_discarded:2}"));
+        assertThat(check(account(60))).containsExactly(FindingKind.MQTT_PUBLISHES_REFUSED);
+        assertThat(finding().severity()).isEqualTo(Finding.Severity.CRITICAL);
+        assertThat(finding().summary()).contains("refused 5 messages", "no room for 2");
+    }
+
+    @Test
     void mqttLimitsAreFoundFromNineTenths() {
         mqtt = Optional.of(SampleOf.json("sessions:89,max_sessions:100,retained:{messages:89999}"));
         assertThat(check(account(0))).isEmpty();
