@@ -996,7 +996,7 @@ export interface paths {
         put?: never;
         post?: never;
         /**
-         * Delete all MQTT sessions, queued and retained messages, and the queue's settings
+         * Delete all MQTT sessions, queued and retained messages, dead letters, and the queue's settings
          * @description This cannot be undone. Devices keep their passwords, and the next connection starts afresh in the home region.
          */
         delete: operations["deleteMqttData"];
@@ -1004,6 +1004,83 @@ export interface paths {
         head?: never;
         /** Change the MQTT queue's settings */
         patch: operations["updateMqtt"];
+        trace?: never;
+    };
+    "/v1/accounts/{account}/mqtt/dead-letters": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List MQTT dead letters
+         * @description Newest first. Payloads are cut at 16,384 bytes. `page[size]` at most 100.
+         */
+        get: operations["listMqttDeadLetters"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/mqtt/dead-letters/actions/discard": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Discard MQTT dead letters
+         * @description A dry run has the same answer and changes nothing.
+         */
+        post: operations["discardMqttDeadLetters"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/mqtt/dead-letters/actions/send": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Send MQTT dead letters again
+         * @description Publishes them oldest first at QoS 1, without the retain flag, and removes each once it is acknowledged. They are sent with the caller's rights, not the device's. Needs `messages:read` too. A dry run counts them, but does not ask their streams.
+         */
+        post: operations["sendMqttDeadLetters"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/mqtt/dead-letters/{seq}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read an MQTT dead letter with its whole payload */
+        get: operations["getMqttDeadLetter"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
         trace?: never;
     };
     "/v1/accounts/{account}/mqtt/devices": {
@@ -8367,6 +8444,32 @@ export interface components {
         };
         /** @description Regions of the account that could not be asked; what they store is not in the list. Absent when there are none. */
         MissingRegions: string[];
+        MqttDeadLetter: {
+            /** Format: uint64 */
+            seq: string;
+            /** Format: date-time */
+            time: string;
+            /** @description `publish_rejected`, `publish_denied` or `publish_invalid`. */
+            reason: string;
+            detail: string;
+            /** @description After the account's mappings. */
+            topic: string;
+            /** @description Null for a will. */
+            client_id: string | null;
+            headers: {
+                [key: string]: string[];
+            };
+            /**
+             * Format: int64
+             * @description Payload bytes, whole.
+             */
+            size: number;
+            payload: components["schemas"]["Payload"];
+        };
+        MqttDeadLetterPage: {
+            data: components["schemas"]["MqttDeadLetter"][];
+            page: components["schemas"]["Page"];
+        };
         /** @description A user of the account. The routes of users rotate, revoke and disable it. */
         MqttDevice: {
             /** @example usr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
@@ -8441,6 +8544,15 @@ export interface components {
             /** @enum {string|null} */
             code: "secret_already_delivered" | null;
         };
+        /** @description Exactly one of `sequences` and `all`. */
+        MqttDiscardRequest: {
+            sequences?: string[];
+            all?: boolean;
+        };
+        MqttDiscardResult: {
+            /** Format: int64 */
+            discarded: number;
+        };
         MqttDrops: {
             /**
              * @description Begins with `publish_` if the message was refused on arrival.
@@ -8480,6 +8592,35 @@ export interface components {
         MqttRetainedPage: {
             data: components["schemas"]["MqttRetained"][];
             page: components["schemas"]["Page"];
+        };
+        MqttSendRefusal: {
+            /** Format: uint64 */
+            seq: string;
+            detail: string;
+        };
+        /** @description Exactly one of `sequences` and `all`. */
+        MqttSendRequest: {
+            sequences?: string[];
+            /** @description All with the reason `publish_rejected`. The others must be named in `sequences`. */
+            all?: boolean;
+            /**
+             * Format: uint64
+             * @description With `all`: the `next_seq` of the call before.
+             */
+            start_seq?: string;
+            /** @description Sends them to this topic instead of their own. */
+            topic?: string;
+        };
+        MqttSendResult: {
+            /** Format: int64 */
+            sent: number;
+            /** @description These stay dead letters. */
+            refused: components["schemas"]["MqttSendRefusal"][];
+            /**
+             * Format: uint64
+             * @description One call looks at 100 dead letters. Unless this is null, call again with it as `start_seq`.
+             */
+            next_seq: string | null;
         };
         MqttSession: {
             client_id: string;
@@ -8523,6 +8664,15 @@ export interface components {
             retained_messages: number;
             /** Format: int64 */
             retained_bytes: number;
+            /** Format: int64 */
+            dead_letters: number;
+            /** Format: int64 */
+            dead_letter_bytes: number;
+            /**
+             * Format: int64
+             * @description The bound of the dead letters, which follows the account's limits.
+             */
+            dead_letter_max_bytes: number;
             /** @description The reasons that have occurred. */
             dropped: components["schemas"]["MqttDrops"][];
             /** Format: int64 */
@@ -14015,6 +14165,130 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["MqttStatus"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listMqttDeadLetters: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MqttDeadLetterPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    discardMqttDeadLetters: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MqttDiscardRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MqttDiscardResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    sendMqttDeadLetters: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MqttSendRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MqttSendResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getMqttDeadLetter: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                seq: components["parameters"]["Seq"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MqttDeadLetter"];
                 };
             };
             default: components["responses"]["Problem"];
