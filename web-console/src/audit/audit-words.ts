@@ -62,6 +62,7 @@ export function auditWords(event: Event): AuditWords {
   const last = lastSegment(event.resource);
   if (kind === 'sso') return { what: 'Single sign-on provider', name: '', did };
   if (kind === 'sign_in_policy') return { what: 'Sign-in requirements', name: '', did };
+  if (kind === 'mqtt_dead_letters') return { what, name: '', did };
   if (kind === 'role') {
     const holder = personName(event, text(details.principal_id) ?? last);
     return { what, name: text(details.role) ?? last, did: `${did} ${verb === 'given' ? 'to' : 'from'} ${holder}` };

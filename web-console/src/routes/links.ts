@@ -47,7 +47,7 @@ const mqtt = createRoute({
   getParentRoute: () => account,
   path: '/mqtt',
   staticData: { crumb: { text: 'MQTT' } },
-  validateSearch: tabSearch('sessions', 'retained', 'queue'),
+  validateSearch: tabSearch('sessions', 'retained', 'queue', 'dead-letters'),
   component: lazyRouteComponent(() => import('../mqtt/MqttPage'), 'MqttPage'),
 });
 

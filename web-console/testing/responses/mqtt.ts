@@ -1,4 +1,5 @@
 import type { Device, Retained, Session, Status } from '../../src/mqtt/api';
+import type { DeadLetter } from '../../src/mqtt/dead-letters-api';
 import { ACCOUNT, added, page, pageOf, remove, routes } from '../call';
 import { idOf, IDS } from '../ids';
 
@@ -38,7 +39,27 @@ const RETAINED: Retained = {
   payload: { encoding: 'utf8', data: '{"running":true}', truncated: false },
 };
 
+const DEAD_LETTER: DeadLetter = {
+  seq: '1',
+  time: AT,
+  reason: 'publish_rejected',
+  detail: 'schema violation: heat v1 at $',
+  topic: 'plant/press-7/heat',
+  client_id: 'press-7',
+  headers: {},
+  size: 4,
+  payload: { encoding: 'utf8', data: 'warm', truncated: false },
+};
+
+/** Handles one dead letter a call. The stream still refuses the second. */
+function sendOne(state: MqttState, seq: string, all: boolean) {
+  const refused = seq === '2' ? [{ seq, detail: 'The broker refused: schema violation.' }] : [];
+  if (!refused.length) state.deadLetters = state.deadLetters.filter((letter) => letter.seq !== seq);
+  return { sent: 1 - refused.length, refused, next_seq: all && seq === '1' ? '2' : null };
+}
+
 export interface MqttState {
+  deadLetters: DeadLetter[];
   devices: Device[];
   sessions: Session[];
   retained: Retained[];
@@ -46,15 +67,38 @@ export interface MqttState {
 }
 
 export function unusedMqtt(): MqttState {
-  return { devices: [], sessions: [], retained: [], settings: { queue_max_bytes: null, queue_discard: 'old' } };
+  return {
+    devices: [],
+    sessions: [],
+    retained: [],
+    deadLetters: [],
+    settings: { queue_max_bytes: null, queue_discard: 'old' },
+  };
 }
 
 export function usedMqtt(): MqttState {
   const offline = { client_id: 'till+3/a&b', connected: false, expires_at: '2027-01-20T09:00:00Z' };
-  return { ...unusedMqtt(), devices: [DEVICE], sessions: [SESSION, { ...SESSION, ...offline }], retained: [RETAINED] };
+  const denied = {
+    seq: '3',
+    reason: 'publish_denied',
+    detail: 'this user may not publish to doors/1',
+    topic: 'doors/1',
+  };
+  const deadLetters = [
+    { ...DEAD_LETTER, ...denied },
+    { ...DEAD_LETTER, seq: '2', topic: 'plant/press-7/load' },
+    DEAD_LETTER,
+  ];
+  return {
+    ...unusedMqtt(),
+    deadLetters,
+    devices: [DEVICE],
+    sessions: [SESSION, { ...SESSION, ...offline }],
+    retained: [RETAINED],
+  };
 }
 
-function status({ sessions, retained, settings }: MqttState): Status {
+function status({ sessions, retained, deadLetters, settings }: MqttState): Status {
   const started = sessions.length > 0;
   return {
     started,
@@ -66,6 +110,9 @@ function status({ sessions, retained, settings }: MqttState): Status {
     queued_bytes: started ? 31_457_280 : 0,
     retained_messages: retained.length,
     retained_bytes: retained.length * RETAINED.size,
+    dead_letters: deadLetters.length,
+    dead_letter_bytes: deadLetters.length * 240,
+    dead_letter_max_bytes: 2 ** 25,
     dropped: started
       ? [{ reason: 'queue_full', count: 1204, description: 'The full queue dropped its oldest messages.' }]
       : [],
@@ -96,5 +143,9 @@ export const mqttRoutes = [
     'GET /sessions': ({ state }) => page(state.mqtt.sessions),
     'DELETE /sessions': ({ state, query }) => remove(state.mqtt.sessions, (row) => row.client_id === query.client_id),
     'GET /retained': ({ state }) => page(state.mqtt.retained),
+    'GET /dead-letters': ({ state }) => page(state.mqtt.deadLetters),
+    'POST /dead-letters/actions/send': ({ state, body }) =>
+      sendOne(state.mqtt, String(body.sequences ?? body.start_seq ?? 1), body.all === true),
+    'POST /dead-letters/actions/discard': ({ state }) => ({ discarded: state.mqtt.deadLetters.splice(0).length }),
   }),
 ];
