@@ -12,6 +12,7 @@ import { Note } from '../ui/states';
 import { PageTabs } from '../ui/Tabs';
 import { AddDeviceDialog } from './AddDeviceDialog';
 import { useStatus } from './api';
+import { DeadLettersTab } from './DeadLettersTab';
 import { DevicesTab } from './DevicesTab';
 import { QueueTab } from './QueueTab';
 import { RetainedTab } from './RetainedTab';
@@ -19,7 +20,13 @@ import { SessionsTab } from './SessionsTab';
 import './mqtt.css';
 
 const ROUTE = '/accounts/$account/mqtt';
-const TABS = { Devices: undefined, Sessions: 'sessions', Retained: 'retained', Queue: 'queue' } as const;
+const TABS = {
+  Devices: undefined,
+  Sessions: 'sessions',
+  Retained: 'retained',
+  Queue: 'queue',
+  'Dead letters': 'dead-letters',
+} as const;
 
 export function MqttPage() {
   const { account } = useParams({ from: ROUTE });
@@ -29,7 +36,10 @@ export function MqttPage() {
   const status = useStatus(account).data;
   const denied = useDenied('credentials:write');
   const [adding, setAdding] = useState(false);
-  const lost = status?.dropped.reduce((sum, row) => sum + row.count, 0);
+  // A discarded dead letter is also counted under the reason for its refusal.
+  const lost = status?.dropped
+    .filter((row) => row.reason !== 'dead_letter_discarded')
+    .reduce((sum, row) => sum + row.count, 0);
   const choose = (value: string | undefined) => {
     const next = Object.values(TABS).find((known) => known === value);
     void navigate({ to: ROUTE, params: { account }, search: next ? { tab: next } : {}, replace: true });
@@ -54,6 +64,11 @@ export function MqttPage() {
           <StateMark state="watch">{plural(lost, 'message')} dropped or refused</StateMark>
         </Link>
       ) : null}
+      {status?.dead_letters ? (
+        <Link to={ROUTE} params={{ account }} search={{ tab: 'dead-letters' }}>
+          <StateMark state="watch">{plural(status.dead_letters, 'dead letter')}</StateMark>
+        </Link>
+      ) : null}
     </>
   );
   return (
@@ -68,12 +83,21 @@ export function MqttPage() {
         label="MQTT"
         tabs={TABS}
         chosen={tab}
-        counts={status ? { Sessions: count(status.sessions), Retained: count(status.retained_messages) } : {}}
+        counts={
+          status
+            ? {
+                Sessions: count(status.sessions),
+                Retained: count(status.retained_messages),
+                'Dead letters': count(status.dead_letters),
+              }
+            : {}
+        }
         onChoose={choose}
       >
         {(name) => {
           if (name === 'Sessions') return <SessionsTab account={account} />;
           if (name === 'Retained') return <RetainedTab account={account} />;
+          if (name === 'Dead letters') return <DeadLettersTab account={account} />;
           return name === 'Queue' ? <QueueTab account={account} /> : <DevicesTab account={account} add={add} />;
         }}
       </PageTabs>
