@@ -26,6 +26,9 @@ public final class MqttHeaders {
     /** The {@link #queuedMark} on the live copy of a queued message. Sessions that this queue serves skip the copy. */
     public static final String QUEUED = "Penstock-Mqtt-Queued";
 
+    /** The message's sequence in that queue. It tells on which side of a change of subscriptions the message lies. */
+    public static final String SEQUENCE = "Penstock-Mqtt-Sequence";
+
     /** {@code 1} on the live copy of a repeated QoS 2 packet, which all MQTT subscribers skip. */
     public static final String REPEATED = "Penstock-Mqtt-Repeated";
 
