@@ -14,7 +14,8 @@ import java.util.Locale;
 /** Encodes a dead letter as the body of a publish record. Pure. */
 final class LetterEncoding {
     private static final int MAX_TEXT_CHARS = 1_024;
-    private static final List<String> REMOVED_HEADERS = List.of(MqttHeaders.QUEUED, MqttHeaders.REPEATED);
+    private static final List<String> REMOVED_HEADERS =
+            List.of(MqttHeaders.QUEUED, MqttHeaders.SEQUENCE, MqttHeaders.REPEATED);
 
     private LetterEncoding() {}
 

@@ -16,6 +16,7 @@ public final class AddedHeaders {
                     MqttHeaders.QOS,
                     MqttHeaders.RETAIN,
                     MqttHeaders.QUEUED,
+                    MqttHeaders.SEQUENCE,
                     MqttHeaders.REPEATED,
                     MqttHeaders.LOCAL,
                     MqttHeaders.FROM_HUB)
