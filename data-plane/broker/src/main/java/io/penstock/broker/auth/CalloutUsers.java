@@ -55,7 +55,9 @@ final class CalloutUsers {
     }
 
     private static Permissions deny(Permissions own, List<String> publish, List<String> subscribe) {
-        return new Permissions(deny(own.publish(), publish), deny(own.subscribe(), subscribe), own.responses());
+        Permissions denied =
+                new Permissions(deny(own.publish(), publish), deny(own.subscribe(), subscribe), own.responses());
+        return own.isDevice() ? denied.forDevice() : denied;
     }
 
     private static SubjectPermission deny(SubjectPermission own, List<String> more) {

@@ -3,6 +3,8 @@ package io.penstock.broker.auth;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.permission.ResponsePermission;
 import io.penstock.broker.permission.SubjectPermission;
+import io.penstock.claims.DeviceRecord;
+import io.penstock.claims.SigningKey;
 import io.penstock.protocol.Subjects;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +23,17 @@ final class PermissionRules {
                 SubjectPermission.ofUtf8(chosen.publishAllow(), chosen.publishDeny()),
                 SubjectPermission.ofUtf8(chosen.subscribeAllow(), chosen.subscribeDeny()),
                 responses(chosen.responses()));
+    }
+
+    /** Applies the rules for MQTT devices if the scope, which may be null, takes its subjects from a device's topics. */
+    static Permissions inScope(Permissions permissions, SigningKey.Scope scope) {
+        if (scope == null) {
+            return permissions;
+        }
+        io.penstock.claims.Permissions template = scope.template().permissions();
+        boolean device = DeviceRecord.readsTopics(template.publish().allow())
+                || DeviceRecord.readsTopics(template.subscribe().allow());
+        return device ? permissions.forDevice() : permissions;
     }
 
     static PermissionsConfig of(io.penstock.claims.Permissions claims) {

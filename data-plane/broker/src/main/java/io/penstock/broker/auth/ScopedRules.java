@@ -25,7 +25,7 @@ final class ScopedRules implements UserRules {
             PermissionsConfig filled = ScopeTemplate.expand(template, values);
             PermissionsConfig written = PermissionRules.isEmpty(filled) ? defaults : template;
             return new Result.Granted(
-                    PermissionRules.compile(filled, defaults),
+                    PermissionRules.inScope(PermissionRules.compile(filled, defaults), scope),
                     new Sources(sources(written.publishAllow(), values), sources(written.publishDeny(), values)),
                     new Sources(sources(written.subscribeAllow(), values), sources(written.subscribeDeny(), values)));
         } catch (RefusedException e) {

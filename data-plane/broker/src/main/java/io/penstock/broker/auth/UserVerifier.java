@@ -40,7 +40,7 @@ final class UserVerifier {
      * Admits a user to an account, or refuses it. Whether the user must go through a callout is for the caller to check.
      *
      * @param claims of a JWT whose own signature has been verified
-     * @param jwt the token itself
+     * @param jwt the token itself; null for a device that gave its short password
      * @param request the CONNECT whose signature of the nonce is checked, or null when a connection that has proven its
      *     key before is looked at again
      */
@@ -183,9 +183,12 @@ final class UserVerifier {
             LoadedAccount account,
             Instant windowEnd)
             throws RefusedException {
-        Permissions permissions = PermissionRules.compile(
+        Permissions listed = PermissionRules.compile(
                 PermissionRules.of(limits.permissions()),
                 PermissionRules.of(account.claims().defaultPermissions()));
+        Optional<SigningKey> key = account.claims().signingKey(claims.issuer());
+        Permissions permissions =
+                PermissionRules.inScope(listed, key.map(SigningKey::scope).orElse(null));
         Instant userEnd = earlier(instant(claims.registered().expiresAt()), windowEnd);
         Instant accountEnd = instant(account.expires());
         boolean accountFirst = accountEnd != null && (userEnd == null || accountEnd.isBefore(userEnd));

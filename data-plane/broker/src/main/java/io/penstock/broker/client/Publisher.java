@@ -110,7 +110,9 @@ public final class Publisher {
             return Verdict.DENIED;
         }
         if (!message.replySlice().isEmpty()) {
-            if (isReservedReply(message)) {
+            Permissions permissions = connection.permissions();
+            if (isReservedReply(message)
+                    || (permissions.isDevice() && !permissions.canAskForReplyOn(message.reply()))) {
                 refuse(message, ErrorText.replyDenied(message.reply()));
                 return Verdict.DENIED;
             }

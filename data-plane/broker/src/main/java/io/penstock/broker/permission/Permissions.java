@@ -13,6 +13,8 @@ import java.util.Objects;
  * pattern, denied when it is a subset of a denied one; when it merely overlaps a denied one it is allowed, and the
  * messages in the overlap are kept back at delivery ({@link #denyFilter}). With a response permission nothing may be
  * published except what the allow list names and tracked replies.
+ *
+ * <p>For an MQTT device, an allow entry that begins with a wildcard covers no inboxes; see {@link #forDevice}.
  */
 public final class Permissions {
     /** No restriction at all. */
@@ -24,9 +26,16 @@ public final class Permissions {
     private final PublishRights publishRights;
     private final List<PatternEntry> subscribeAllow;
     private final List<PatternEntry> subscribeDeny;
+    private final boolean device;
 
     /** @param responses null when replies get no leave of their own */
     public Permissions(SubjectPermission publish, SubjectPermission subscribe, ResponsePermission responses) {
+        this(publish, subscribe, responses, false);
+    }
+
+    private Permissions(
+            SubjectPermission publish, SubjectPermission subscribe, ResponsePermission responses, boolean device) {
+        this.device = device;
         this.publish = publish;
         this.subscribe = subscribe;
         this.responses = responses;
@@ -35,6 +44,28 @@ public final class Permissions {
         this.subscribeAllow =
                 subscribe.allow().stream().map(PatternEntry::parse).toList();
         this.subscribeDeny = subscribe.deny().stream().map(PatternEntry::parse).toList();
+    }
+
+    /**
+     * The same lists for an MQTT device. It receives subjects that begin with {@code _} or {@code $}, and publishes to
+     * inboxes, only where an allow entry names the first token.
+     */
+    public Permissions forDevice() {
+        return new Permissions(publish, subscribe, responses, true);
+    }
+
+    public boolean isDevice() {
+        return device;
+    }
+
+    /** Whether a device may name this reply subject. Otherwise it could have a service publish anywhere. */
+    public boolean canAskForReplyOn(String reply) {
+        return canSubscribe(reply, null) || canPublish(reply);
+    }
+
+    /** Whether a device could have sent this request itself, to get the permission to answer it. */
+    public boolean canForgeRequest(String subject, String reply) {
+        return canPublish(subject) && canAskForReplyOn(reply);
     }
 
     public SubjectPermission publish() {
@@ -51,7 +82,8 @@ public final class Permissions {
     }
 
     public boolean isSameAs(Permissions other) {
-        return publish.equals(other.publish)
+        return device == other.device
+                && publish.equals(other.publish)
                 && subscribe.equals(other.subscribe)
                 && Objects.equals(responses, other.responses);
     }
@@ -63,6 +95,12 @@ public final class Permissions {
 
     /** Whether the lists let {@code subject} be published; tracked replies are the connection's business. */
     public boolean canPublish(String subject) {
+        if (device
+                && isInbox(subject)
+                && publish.allow().stream()
+                        .noneMatch(entry -> !startsWithWildcard(entry) && Subjects.isSubset(subject, entry))) {
+            return false;
+        }
         return publishRights.allows(subject);
     }
 
@@ -77,6 +115,28 @@ public final class Permissions {
 
     /** What must be kept back from an allowed subscription, or null when nothing need be. */
     public DenyFilter denyFilter(String pattern, String queue) {
+        DenyFilter listed = listedDenials(pattern, queue);
+        if (!device || !startsWithWildcard(pattern)) {
+            return listed;
+        }
+        return new DenyFilter(subject ->
+                (isInternal(subject) && !isAllowed(subject, queue)) || (listed != null && listed.denies(subject)));
+    }
+
+    private static boolean startsWithWildcard(String pattern) {
+        return pattern.equals(">") || pattern.equals("*") || pattern.startsWith("*.");
+    }
+
+    /** Clients choose their own inbox prefixes, which by convention begin with an underscore. */
+    private static boolean isInternal(String subject) {
+        return subject.startsWith("_") || subject.startsWith("$");
+    }
+
+    private static boolean isInbox(String subject) {
+        return subject.startsWith("_INBOX") || subject.startsWith("_R_.") || subject.startsWith("_GR_.");
+    }
+
+    private DenyFilter listedDenials(String pattern, String queue) {
         if (subscribeDeny.isEmpty()) {
             return null;
         }
@@ -102,8 +162,10 @@ public final class Permissions {
         boolean plain = false;
         boolean queueNamed = false;
         boolean queueMatches = false;
+        boolean mustBeNamed = device && isInternal(pattern);
         for (PatternEntry entry : subscribeAllow) {
-            if (!Subjects.isSubset(/* subset= */ pattern, /* pattern= */ entry.subject())) {
+            if (!Subjects.isSubset(/* subset= */ pattern, /* pattern= */ entry.subject())
+                    || (mustBeNamed && startsWithWildcard(entry.subject()))) {
                 continue;
             }
             if (entry.queue() == null) {
