@@ -74,7 +74,7 @@ final class LiveDeliveries {
                 firstByte,
                 0,
                 subject,
-                encoder.properties(from, properties, message.reply(), match),
+                encoder.properties(from, subject, properties, message.reply(), match),
                 message.content());
     }
 }

@@ -192,7 +192,7 @@ public final class MqttConnection extends UserConnection {
         Envelope message = publisher.open();
         try {
             message.setSubject(given.subject());
-            message.setReply(null);
+            message.setReply(MessageProperties.of(given.headers()).responseSubject());
             Publisher.Verdict verdict = publisher.admit(message);
             String subject = message.subject();
             // The server publishes the will, and must not lend its own rights to an API request.

@@ -3,6 +3,7 @@ package io.penstock.broker.mqtt;
 import io.penstock.broker.client.UserConnection;
 import io.penstock.broker.mqtt.port.Loss;
 import io.penstock.broker.mqtt.port.MqttSession;
+import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.routing.MessageHead;
 import io.penstock.broker.transport.Content;
 import io.penstock.broker.transport.Lane;
@@ -33,13 +34,17 @@ final class PublishEncoder {
      *
      * @param reply the message's reply subject, or null
      */
-    byte[] properties(Lane from, MessageProperties properties, String reply, Match match) {
+    byte[] properties(Lane from, Slice subject, MessageProperties properties, String reply, Match match) {
         if (!version5) {
             return null;
         }
-        if (connection.permissions().responses() != null) {
+        Permissions permissions = connection.permissions();
+        if (permissions.responses() != null) {
             String answer = reply == null ? properties.responseSubject() : reply;
-            if (answer != null) {
+            boolean forgeable = permissions.isDevice()
+                    && properties.responseSubject() != null
+                    && permissions.canForgeRequest(subject.text(), answer);
+            if (answer != null && !forgeable) {
                 from.outbox(connection).addReply(answer);
             }
         }

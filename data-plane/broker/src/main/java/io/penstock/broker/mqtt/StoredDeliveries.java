@@ -226,7 +226,7 @@ final class StoredDeliveries {
                 firstByte,
                 packetId,
                 subject,
-                encoder.properties(connection.lane, properties, null, match),
+                encoder.properties(connection.lane, subject, properties, null, match),
                 content);
     }
 
