@@ -8,6 +8,7 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
 import io.penstock.broker.Identity;
 import io.penstock.broker.resolver.AccountDirectory;
+import io.penstock.broker.resolver.ClaimsException;
 import io.penstock.broker.resolver.ClaimsListener;
 import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.claims.InvalidTokenException;
@@ -73,6 +74,18 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
         }
     }
 
+    /** Gives the connections of a device its current topics. */
+    void deviceChanged(UserClaims device) {
+        LoadedAccount account = accounts.find(device.account());
+        if (account != null) {
+            for (Connection connection : List.copyOf(account.account().connections())) {
+                if (device.subject().equals(connection.identity().nkey())) {
+                    recheck(connection, account);
+                }
+            }
+        }
+    }
+
     /** Checks a user that the callout of {@code home} placed in another account. */
     private void recheckPlacedBy(LoadedAccount home, Connection connection) {
         Identity.Grant grant = connection.identity().grant();
@@ -95,21 +108,31 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
         Identity.Grant grant = connection.identity().grant();
         if (account != null
                 && (isRecent(account, connection)
+                        || (connection.permissions().isDevice()
+                                && isRecent(accounts.devices().lastChange(), connection))
                         || (grant != null && isRecent(accounts.find(grant.account()), connection)))) {
-            executor.execute(() -> recheck(connection, account));
+            // Newer claims may come into force before this task runs.
+            executor.execute(
+                    () -> recheck(connection, Objects.requireNonNullElse(accounts.find(account.key()), account)));
         }
     }
 
     private static boolean isRecent(LoadedAccount account, Connection connection) {
-        return account == null || !account.applied().plus(SETTLING).isBefore(connection.started());
+        return account == null || isRecent(account.applied(), connection);
+    }
+
+    private static boolean isRecent(Instant change, Connection connection) {
+        return !change.plus(SETTLING).isBefore(connection.started());
     }
 
     private AuthResult.Accepted admit(Connection connection, Identity identity, LoadedAccount account, Instant now)
-            throws RefusedException, InvalidTokenException {
+            throws RefusedException, InvalidTokenException, ClaimsException {
         if (identity.grant() != null) {
             return callout.admit(identity.grant(), account, identity.user(), connection.info(), now);
         }
-        UserClaims user = tokens.decode(identity.jwt());
+        UserClaims user = identity.jwt() == null
+                ? accounts.devices().userOf(connection.request().password())
+                : accounts.devices().current(tokens.decode(identity.jwt()));
         if (OperatorCallout.isSentinel(user, account.claims())) {
             throw new RefusedException("the user needs the callout");
         }
@@ -119,7 +142,9 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
 
     private void recheck(Connection connection, LoadedAccount account) {
         Identity identity = connection.identity();
-        if (identity == null || (identity.jwt() == null && identity.grant() == null) || connection.isClosed()) {
+        if (identity == null
+                || (identity.jwt() == null && identity.grant() == null && !identity.bearer())
+                || connection.isClosed()) {
             return;
         }
         Instant now = clock.instant();
@@ -143,7 +168,7 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
             }
         } catch (RefusedException.Revoked e) {
             connection.close(ClosedReason.REVOKED, REVOKED);
-        } catch (RefusedException | InvalidTokenException e) {
+        } catch (RefusedException | InvalidTokenException | ClaimsException e) {
             connection.close(ClosedReason.AUTHENTICATION_FAILURE, AuthResult.VIOLATION);
         }
     }

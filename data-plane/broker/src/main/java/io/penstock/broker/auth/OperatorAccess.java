@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,6 +92,7 @@ final class OperatorAccess extends AccessControl {
             broker.accounts().removeUnusedDefaultSystem();
         }
         checkPreload(config, trust);
+        loadDevices();
         if (hasSystem) {
             loadSystem(systemName);
         }
@@ -107,6 +109,8 @@ final class OperatorAccess extends AccessControl {
             ManagementServices.start(broker, directory, new ScopedRules(), clock, workers.claims());
         }
         directory.addListener(live);
+        directory.devices().addListener(live::deviceChanged);
+        var _ = workers.claims().scheduleWithFixedDelay(directory.devices()::removeExpired, 1, 1, TimeUnit.MINUTES);
         broker.addEvents(live);
         broker.setAuthenticator(authenticator);
     }
@@ -184,6 +188,14 @@ final class OperatorAccess extends AccessControl {
             } catch (ClaimsException e) {
                 throw new AuthConfigException("resolver_preload: JWT of " + entry.getKey() + ": " + e.getMessage(), e);
             }
+        }
+    }
+
+    private void loadDevices() throws AuthConfigException {
+        try {
+            directory.devices().load();
+        } catch (IOException e) {
+            throw new AuthConfigException("resolver: the device records cannot be read: " + e.getMessage(), e);
         }
     }
 
@@ -292,6 +304,7 @@ final class OperatorAccess extends AccessControl {
             forgetAllBut(next.preload().keySet());
         }
         if (otherKind || resolver.keepsAll()) {
+            directory.devices().load();
             directory.refresh();
         }
         directory.renameCluster(broker.identity().cluster());

@@ -11,6 +11,7 @@ import io.penstock.broker.auth.login.LoginQueue;
 import io.penstock.broker.callout.Login;
 import io.penstock.broker.ratelimit.ConnectDecision;
 import io.penstock.broker.resolver.AccountDirectory;
+import io.penstock.broker.resolver.ClaimsException;
 import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.UserClaims;
@@ -89,7 +90,12 @@ final class OperatorAuthenticator implements Authenticator {
             answer.accept(AuthResult.violation("CONNECT names an account, which is obsolete"));
             return;
         }
-        inTurn(ClaimedAccount.of(request.jwt()), () -> begin(request, connection, answer), answer);
+        // Wrong passwords take no turn of any account.
+        String ofDevice = connection.type().isMqtt() ? accounts.devices().accountOf(request.password()) : null;
+        inTurn(
+                ofDevice == null ? ClaimedAccount.of(request.jwt()) : ofDevice,
+                () -> begin(request, ofDevice != null, connection, answer),
+                answer);
     }
 
     private void inTurn(String account, Runnable check, Consumer<AuthResult> answer) {
@@ -104,9 +110,11 @@ final class OperatorAuthenticator implements Authenticator {
         }
     }
 
-    private void begin(ConnectRequest request, ConnectionInfo connection, Consumer<AuthResult> answer) {
+    private void begin(
+            ConnectRequest request, boolean shortPassword, ConnectionInfo connection, Consumer<AuthResult> answer) {
         try {
-            Token token = decode(request);
+            Token token =
+                    shortPassword ? new Token(null, accounts.devices().userOf(request.password())) : decode(request);
             ValidationResults validity = token.claims().validate(clock.instant());
             if (validity.isBlocking(true)) {
                 refuseInvalid(token.claims(), validity, answer);
@@ -130,7 +138,7 @@ final class OperatorAuthenticator implements Authenticator {
                     executor);
         } catch (ProxyRequiredException e) {
             answer.accept(new AuthResult.Rejected(AuthResult.VIOLATION, ClosedReason.PROXY_REQUIRED, e.getMessage()));
-        } catch (RefusedException e) {
+        } catch (RefusedException | ClaimsException e) {
             answer.accept(AuthResult.violation(e.getMessage()));
         } catch (RuntimeException e) {
             // A connection must get its answer whatever happens, or it would hold its slot until the timer ends it.
@@ -138,6 +146,7 @@ final class OperatorAuthenticator implements Authenticator {
         }
     }
 
+    /** @param jwt null for a device that gave its short password */
     private record Token(String jwt, UserClaims claims) {}
 
     private static final class ProxyRequiredException extends RefusedException {
@@ -148,12 +157,12 @@ final class OperatorAuthenticator implements Authenticator {
         }
     }
 
-    private Token decode(ConnectRequest request) throws RefusedException {
+    private Token decode(ConnectRequest request) throws RefusedException, ClaimsException {
         Token token = token(request);
         if (token.claims().limits().proxyRequired()) {
             throw new ProxyRequiredException("user " + token.claims().subject() + " must come through a trusted proxy");
         }
-        return token;
+        return new Token(token.jwt(), accounts.devices().current(token.claims()));
     }
 
     /** A JWT whose only fault is its time is reported to its account. */

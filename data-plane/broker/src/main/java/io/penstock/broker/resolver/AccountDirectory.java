@@ -8,6 +8,7 @@ import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.sharing.Sharing;
 import io.penstock.broker.sharing.SharingSpec;
 import io.penstock.claims.AccountClaims;
+import io.penstock.claims.DeviceRecord;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
 import io.penstock.claims.RateLimits;
@@ -39,6 +40,7 @@ public final class AccountDirectory {
 
     private final AccountResolver resolver;
     private volatile TrustChain trust;
+    private final DeviceDirectory devices;
     private final Sharing sharing;
     private final NewAccounts newAccounts;
     private final InstantSource clock;
@@ -68,6 +70,7 @@ public final class AccountDirectory {
         this.registry = registry;
         this.resolver = resolver;
         this.trust = trust;
+        this.devices = new DeviceDirectory(resolver, () -> this.trust, clock);
         this.sharing = sharing;
         this.newAccounts = newAccounts;
         this.clock = clock;
@@ -81,6 +84,10 @@ public final class AccountDirectory {
 
     public AccountResolver resolver() {
         return resolver;
+    }
+
+    public DeviceDirectory devices() {
+        return devices;
     }
 
     public TrustChain trust() {
@@ -203,6 +210,10 @@ public final class AccountDirectory {
      * @return whether it came into force (false when nobody uses the account here)
      */
     public boolean update(AccountClaims claims, String jwt) throws ClaimsException, IOException {
+        if (DeviceRecord.isKey(claims.subject())) {
+            devices.update(claims.subject(), jwt);
+            return resolver.keepsAll();
+        }
         boolean fresh = resolver.store(claims.subject(), jwt);
         LoadedAccount known = loaded.get(claims.subject());
         // The control plane uses a new account at once, in any region.
@@ -315,6 +326,9 @@ public final class AccountDirectory {
 
     private LoadedAccount apply(AccountClaims claims, String jwt) throws ClaimsException {
         String key = claims.subject();
+        if (DeviceRecord.isKey(key)) {
+            throw new ClaimsException(key + " is a device record, not an account");
+        }
         SubjectMappings mappings = ClaimsToAccount.mappings(claims, cluster);
         SharingSpec shares = ClaimsToAccount.sharing(claims);
         RateLimits rates = ClaimsToAccount.rates(claims);

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Where account JWTs come from. Methods may block and are called from one thread of their own. */
+/** Where account JWTs come from. Methods may block and are called from one thread, but any may fetch a device record. */
 public interface AccountResolver extends AutoCloseable {
     /** The JWT of an account, or empty when there is none. */
     Optional<String> fetch(String account) throws IOException;
@@ -19,6 +19,9 @@ public interface AccountResolver extends AutoCloseable {
 
     /** Removes a JWT; false when there was none. */
     boolean delete(String account) throws IOException;
+
+    /** Removes a JWT and keeps no trace of it, for one that every node drops by itself. */
+    default void discard(String account) throws IOException {}
 
     /** Accounts whose JWTs were deleted, with the time of issue of what was deleted; as far as that is remembered. */
     default Map<String, Long> deletions() throws IOException {

@@ -33,6 +33,11 @@ final class FullResolver implements AccountResolver {
     }
 
     @Override
+    public void discard(String account) throws IOException {
+        directory.discard(account);
+    }
+
+    @Override
     public Map<String, Long> deletions() throws IOException {
         return directory.deletions();
     }

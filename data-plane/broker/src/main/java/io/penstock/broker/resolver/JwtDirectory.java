@@ -1,5 +1,6 @@
 package io.penstock.broker.resolver;
 
+import io.penstock.claims.DeviceRecord;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -32,7 +33,7 @@ import java.util.regex.Pattern;
  * </pre>
  *
  * <p>A JWT is on disk, name and content, before {@link #save} returns. Files of other names are left alone. Methods
- * block on the disk; calls are serialized by the monitor of this object.
+ * block on the disk; changes are serialized by the monitor of this object.
  */
 final class JwtDirectory {
     private static final String SUFFIX = ".jwt";
@@ -75,8 +76,8 @@ final class JwtDirectory {
         return ACCOUNT_KEY.matcher(account).matches();
     }
 
-    /** The JWT of an account, or empty. */
-    synchronized Optional<String> load(String account) throws IOException {
+    /** The JWT of an account, or empty. It does not wait for a write, since files are replaced atomically. */
+    Optional<String> load(String account) throws IOException {
         if (!isAccountKey(account)) {
             return Optional.empty();
         }
@@ -108,7 +109,7 @@ final class JwtDirectory {
             unsynced.remove(account);
             return old.get().equals(jwt);
         }
-        if (old.isEmpty() && limit > 0 && accounts().size() >= limit) {
+        if (old.isEmpty() && limit > 0 && !DeviceRecord.isKey(account) && countAccounts() >= limit) {
             throw new IOException("jwt limit of " + limit + " accounts reached; raise resolver.limit");
         }
         unsynced.add(account);
@@ -116,6 +117,15 @@ final class JwtDirectory {
         unsynced.remove(account);
         Files.deleteIfExists(directory.resolve(account + GONE));
         return true;
+    }
+
+    private long countAccounts() throws IOException {
+        return accounts().stream().filter(key -> !DeviceRecord.isKey(key)).count();
+    }
+
+    synchronized void discard(String account) throws IOException {
+        Files.deleteIfExists(file(account));
+        unsynced.remove(account);
     }
 
     /** Removes an account's JWT, keeping it under another name unless {@code hard}. */

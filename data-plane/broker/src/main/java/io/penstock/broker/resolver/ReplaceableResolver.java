@@ -36,6 +36,11 @@ public final class ReplaceableResolver implements AccountResolver {
     }
 
     @Override
+    public void discard(String account) throws IOException {
+        current.discard(account);
+    }
+
+    @Override
     public Map<String, Long> deletions() throws IOException {
         return current.deletions();
     }

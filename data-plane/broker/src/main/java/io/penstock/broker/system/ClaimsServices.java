@@ -8,6 +8,7 @@ import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.AccountResolver;
 import io.penstock.broker.resolver.ClaimsException;
 import io.penstock.claims.AccountClaims;
+import io.penstock.claims.DeviceRecord;
 import io.penstock.claims.GenericClaims;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
@@ -171,7 +172,7 @@ final class ClaimsServices {
     private void list(Question question) {
         try {
             ArrayNode ids = Json.array();
-            resolver.accounts().forEach(ids::add);
+            resolver.accounts().stream().filter(key -> !DeviceRecord.isKey(key)).forEach(ids::add);
             replies.data(question, ids);
         } catch (IOException e) {
             LOG.error("listing accounts failed", e);

@@ -11,9 +11,12 @@ import io.penstock.broker.resolver.ClaimsException;
 import io.penstock.broker.route.ClusterView;
 import io.penstock.broker.route.NodeDescription;
 import io.penstock.claims.ClaimsDigest;
+import io.penstock.claims.DeviceRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -139,7 +142,13 @@ final class ClaimsSync implements ClusterView.Listener {
         try {
             List<String> accounts = resolver.accounts();
             ClaimsDigest digest = new ClaimsDigest();
-            read(accounts.iterator(), digest::add, () -> then.accept(accounts, digest));
+            List<String> unread = new ArrayList<>();
+            for (String account : accounts) {
+                if (!directory.devices().addTo(digest, account)) {
+                    unread.add(account);
+                }
+            }
+            read(unread.iterator(), digest::add, () -> then.accept(accounts, digest));
         } catch (IOException e) {
             LOG.error("listing account JWTs failed", e);
         }
@@ -174,8 +183,12 @@ final class ClaimsSync implements ClusterView.Listener {
             boolean sameTotal = Arrays.equals(own.total(), question.body());
             Predicate<String> differs = account ->
                     !theirs.map(digest -> digest.agreesOn(account, own)).orElse(sameTotal);
+            // Accounts go first, so that their revocations do not wait for device records.
             read(
-                    accounts.stream().filter(differs).iterator(),
+                    accounts.stream()
+                            .filter(differs)
+                            .sorted(Comparator.comparing(DeviceRecord::isKey))
+                            .iterator(),
                     (account, jwt) -> send(question, account + "|" + jwt),
                     () -> {
                         if (withDeletions) {
