@@ -235,6 +235,9 @@ class ReplicasAndRotationTest {
     private void rotateTheSigningKey(TestingTraffic traffic) throws Exception {
         TestingControlPlane operator = operator();
         String old = operator.get("/admin/keys/signing").text("active");
+        String devices = "/accounts/" + account + "/signing-key-groups/devices";
+        replicas.get(0).put(devices, Wishes.deviceGroup());
+        replicas.get(0).post(devices + "/issue", Wishes.issue("iss_press", "press", null));
         // As if the command had been killed after its first step.
         assertThat(operator.post("/admin/keys/signing/actions/switch", Map.of("public_key", old))
                         .text("previous"))
@@ -244,6 +247,8 @@ class ReplicasAndRotationTest {
                 .isEqualTo("accounts_left");
 
         assertThat(installation.admin("keys", "rotate-signing-key").succeed()).contains("Continuing", "Retired " + old);
+        assertThat(installation.sql("select confirmed_under from device_record"))
+                .isEqualTo(operator.get("/admin/keys/signing").text("active"));
         assertThat(installation.admin("trust", "fetch", "--into", "trust").succeed())
                 .contains("Wrote operator.conf");
         node.signal("HUP");

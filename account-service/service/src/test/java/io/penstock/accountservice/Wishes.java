@@ -53,6 +53,11 @@ final class Wishes {
                         "payload_bytes", -1));
     }
 
+    static Map<String, Object> deviceGroup() {
+        Map<String, Object> publish = Map.of("allow", List.of("{{tag(penstock-mqtt-pub)}}"));
+        return Map.of("role", "devices", "description", "", "template", Map.of("publish", publish, "bearer", true));
+    }
+
     static Map<String, Object> issue(String issuanceId, String name, String publicKey) {
         Map<String, Object> body = new LinkedHashMap<>();
         body.put("user_id", "user_" + name);

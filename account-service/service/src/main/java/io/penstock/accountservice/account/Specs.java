@@ -23,7 +23,7 @@ public class Specs {
         }
     }
 
-    AccountSpec of(AccountEntity account) {
+    public AccountSpec of(AccountEntity account) {
         return read(account.spec, AccountSpec.class, account.accountId);
     }
 

@@ -4,6 +4,8 @@ import io.penstock.accountservice.account.GroupService;
 import io.penstock.accountservice.account.GroupSpec;
 import io.penstock.accountservice.issue.IssueRequest;
 import io.penstock.accountservice.issue.IssueService;
+import io.penstock.accountservice.issue.Issued;
+import io.penstock.accountservice.sync.DeviceSync;
 import io.penstock.accountservice.sync.SyncQueue;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.CurrentStatement;
@@ -24,13 +26,21 @@ public class GroupResource {
     private final IssueService issuing;
     private final Views views;
     private final SyncQueue queue;
+    private final DeviceSync devices;
     private final CurrentStatement statement;
 
-    GroupResource(GroupService groups, IssueService issuing, Views views, SyncQueue queue, CurrentStatement statement) {
+    GroupResource(
+            GroupService groups,
+            IssueService issuing,
+            Views views,
+            SyncQueue queue,
+            DeviceSync devices,
+            CurrentStatement statement) {
         this.groups = groups;
         this.issuing = issuing;
         this.views = views;
         this.queue = queue;
+        this.devices = devices;
         this.statement = statement;
     }
 
@@ -75,8 +85,10 @@ public class GroupResource {
     @Path("/issue")
     public Response issue(
             @PathParam("accountId") String accountId, @PathParam("groupId") String groupId, IssueRequest request) {
-        return Response.status(201)
-                .entity(issuing.issue(statement.get(), accountId, groupId, request))
-                .build();
+        Issued issued = issuing.issue(statement.get(), accountId, groupId, request);
+        if (issued.shortPassword() != null) {
+            devices.pushAndWait(accountId, request.userId());
+        }
+        return Response.status(201).entity(issued).build();
     }
 }

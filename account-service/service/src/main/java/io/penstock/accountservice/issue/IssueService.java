@@ -22,10 +22,12 @@ import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 
 /** Issues user tokens. A seed made here goes into the one answer and is wiped. */
@@ -38,6 +40,7 @@ public class IssueService {
     private final Issuances issuances;
     private final Revocations revocations;
     private final UserSigner signer;
+    private final Devices devices;
     private final IssueLimits limits;
     private final AuditLog audit;
     private final ServiceConfig config;
@@ -50,6 +53,7 @@ public class IssueService {
             Issuances issuances,
             Revocations revocations,
             UserSigner signer,
+            Devices devices,
             IssueLimits limits,
             AuditLog audit,
             ServiceConfig config,
@@ -59,6 +63,7 @@ public class IssueService {
         this.issuances = issuances;
         this.revocations = revocations;
         this.signer = signer;
+        this.devices = devices;
         this.limits = limits;
         this.audit = audit;
         this.config = config;
@@ -77,6 +82,8 @@ public class IssueService {
         }
     }
 
+    private record Secrets(String jwt, String shortPassword) {}
+
     private Issued issueTo(
             Statement statement,
             String accountId,
@@ -84,7 +91,7 @@ public class IssueService {
             IssueRequest request,
             String userPublicKey,
             NKeyPair generated) {
-        UserSigner.Signed signed = QuarkusTransaction.requiringNew().call(() -> {
+        Secrets secrets = QuarkusTransaction.requiringNew().call(() -> {
             AccountEntity account = AccountLocks.active(accounts, accountId);
             GroupEntity group = groups.visible(accountId, groupId);
             GroupService.requireActive(group);
@@ -95,7 +102,7 @@ public class IssueService {
             long expiresAt = issuedAt + request.ttlSeconds();
             UserSigner.Signed result = signer.sign(
                     account, group, userPublicKey, request.name(), request.signedTags(), issuedAt, expiresAt);
-            record(
+            IssuanceEntity issuance = record(
                     statement,
                     accountId,
                     groupId,
@@ -105,9 +112,10 @@ public class IssueService {
                     issuedAt,
                     expiresAt,
                     generated != null);
-            return result;
+            // A caller's own key can have several tokens of one second, which would share a record.
+            return new Secrets(result.jwt(), generated == null ? null : devices.newPassword(account, group, issuance));
         });
-        return answer(request.issuanceId(), userPublicKey, signed.jwt(), generated);
+        return answer(request.issuanceId(), userPublicKey, secrets, generated);
     }
 
     private void refuseRepetition(String accountId, String issuanceId) {
@@ -127,7 +135,7 @@ public class IssueService {
                 .param("expires_at", Instant.ofEpochSecond(earlier.expiresAt));
     }
 
-    private void record(
+    private IssuanceEntity record(
             Statement statement,
             String accountId,
             String groupId,
@@ -172,9 +180,11 @@ public class IssueService {
                         issuance.jti,
                         "expires_at",
                         expiresAt));
+        return issuance;
     }
 
-    private static Issued answer(String issuanceId, String userPublicKey, String jwt, NKeyPair generated) {
+    private static Issued answer(String issuanceId, String userPublicKey, Secrets secrets, NKeyPair generated) {
+        String jwt = secrets.jwt();
         SecretText creds = null;
         if (generated != null) {
             byte[] seed = generated.seed();
@@ -190,7 +200,10 @@ public class IssueService {
                     jwt,
                     Instant.ofEpochSecond(registered.issuedAt()),
                     Instant.ofEpochSecond(registered.expiresAt()),
-                    creds);
+                    creds,
+                    secrets.shortPassword() == null
+                            ? null
+                            : new SecretText(secrets.shortPassword().getBytes(StandardCharsets.US_ASCII)));
         } catch (InvalidTokenException e) {
             throw new IllegalStateException("the token just issued does not verify", e);
         }
@@ -218,9 +231,7 @@ public class IssueService {
         if (request.ttlSeconds() == null || request.ttlSeconds() < 1 || request.ttlSeconds() > longest) {
             throw ProblemException.invalid("ttl_seconds must be 1 to " + longest + ": every token expires");
         }
-        if (request.tags().size() > MAX_TAGS || request.tags().stream().anyMatch(IssueService::isBadTag)) {
-            throw ProblemException.invalid("tags: at most " + MAX_TAGS + " of 1 to 256 characters without commas");
-        }
+        checkTags(request.tags());
         if (request.channel() == null
                 || !KeyRef.isId(request.channel())
                 || request.channel().length() > 32) {
@@ -228,6 +239,12 @@ public class IssueService {
         }
         if (request.issuedBy() == null || request.issuedBy().isBlank()) {
             throw ProblemException.invalid("issued_by must be given");
+        }
+    }
+
+    static void checkTags(List<String> tags) {
+        if (tags.size() > MAX_TAGS || tags.stream().anyMatch(IssueService::isBadTag)) {
+            throw ProblemException.invalid("tags: at most " + MAX_TAGS + " of 1 to 256 characters without commas");
         }
     }
 

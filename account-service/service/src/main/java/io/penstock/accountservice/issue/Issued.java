@@ -6,6 +6,7 @@ import java.time.Instant;
  * A user token as it was issued.
  *
  * @param creds the whole credentials file when the key was made here, else null; not kept anywhere
+ * @param shortPassword stands for the token over MQTT if it is a device's and the key was made here, else null
  */
 public record Issued(
         String issuanceId,
@@ -14,4 +15,5 @@ public record Issued(
         String jwt,
         Instant issuedAt,
         Instant expiresAt,
-        SecretText creds) {}
+        SecretText creds,
+        SecretText shortPassword) {}

@@ -6,10 +6,13 @@ import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.operator.OwnAccounts;
 import io.penstock.accountservice.operator.SystemAccount;
 import io.penstock.accountservice.store.Accounts;
+import io.penstock.accountservice.store.DeviceRecords;
 import io.penstock.accountservice.store.OperatorEntity;
 import io.penstock.accountservice.store.StoredTokens;
+import io.penstock.accountservice.sync.DeviceSync;
 import io.penstock.accountservice.sync.Pushes;
 import io.penstock.claims.AccountClaims;
+import io.penstock.claims.DeviceRecord;
 import io.penstock.statement.Statement;
 import io.penstock.support.problem.ProblemException;
 import io.quarkus.narayana.jta.QuarkusTransaction;
@@ -26,6 +29,8 @@ public class SigningKeyRotation {
     private final OperatorBootstrap bootstrap;
     private final Accounts accounts;
     private final Pushes pushes;
+    private final DeviceRecords records;
+    private final DeviceSync devices;
     private final AuditLog audit;
 
     SigningKeyRotation(
@@ -34,12 +39,16 @@ public class SigningKeyRotation {
             OperatorBootstrap bootstrap,
             Accounts accounts,
             Pushes pushes,
+            DeviceRecords records,
+            DeviceSync devices,
             AuditLog audit) {
         this.operatorKeys = operatorKeys;
         this.ownAccounts = ownAccounts;
         this.bootstrap = bootstrap;
         this.accounts = accounts;
         this.pushes = pushes;
+        this.records = records;
+        this.devices = devices;
         this.audit = audit;
     }
 
@@ -109,8 +118,12 @@ public class SigningKeyRotation {
         return true;
     }
 
-    /** Signs and pushes the next accounts that the nodes have not confirmed under the active key. */
+    /** Signs and pushes the next accounts that the nodes have not confirmed under the active key, then device records. */
     public Slice signAfter(String after) {
+        if (DeviceRecord.isKey(after)) {
+            List<String> keys = recordsAfter(after);
+            return new Slice(0, devices.push(keys), keys.size() < Pushes.SLICE ? null : keys.getLast());
+        }
         List<String> ids = QuarkusTransaction.requiringNew()
                 .call(() ->
                         accounts
@@ -121,7 +134,16 @@ public class SigningKeyRotation {
                                 .map(account -> account.accountId)
                                 .toList());
         List<Pushes.Failure> failed = pushes.accounts(ids);
-        return new Slice(ids.size() - failed.size(), failed, ids.size() < Pushes.SLICE ? null : ids.getLast());
+        if (ids.size() == Pushes.SLICE) {
+            return new Slice(ids.size() - failed.size(), failed, ids.getLast());
+        }
+        boolean recordsLeft = !recordsAfter(DeviceRecord.KEY_PREFIX).isEmpty();
+        return new Slice(ids.size() - failed.size(), failed, recordsLeft ? DeviceRecord.KEY_PREFIX : null);
+    }
+
+    private List<String> recordsAfter(String key) {
+        return QuarkusTransaction.requiringNew()
+                .call(() -> records.notConfirmedUnder(operatorKeys.activeKey(), key, Pushes.SLICE));
     }
 
     /**
@@ -160,7 +182,9 @@ public class SigningKeyRotation {
     }
 
     private long accountsLeft() {
-        return accounts.notConfirmedUnder(operatorKeys.activeKey(), "").count();
+        String active = operatorKeys.activeKey();
+        // An account that is left for both reasons counts twice.
+        return accounts.notConfirmedUnder(active, "").count() + records.countAccountsNotConfirmedUnder(active);
     }
 
     private String previousKey() {

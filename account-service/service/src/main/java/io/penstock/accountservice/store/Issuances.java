@@ -55,6 +55,15 @@ public class Issuances implements PanacheRepositoryBase<IssuanceEntity, String> 
                 .getResultList();
     }
 
+    public List<IssuanceEntity> unexpired(String accountId, String userId, long nowSeconds) {
+        return list("accountId = ?1 and userId = ?2 and expiresAt >= ?3", accountId, userId, nowSeconds);
+    }
+
+    /** Reads tags that are joined by commas. */
+    public static List<String> tags(String joined) {
+        return joined.isEmpty() ? List.of() : List.of(joined.split(",", -1));
+    }
+
     /** Whether a later token was issued to the same key. */
     public boolean isSuperseded(IssuanceEntity issuance) {
         return count(

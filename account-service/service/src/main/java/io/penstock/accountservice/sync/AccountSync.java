@@ -9,6 +9,7 @@ import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.AccountState;
 import io.penstock.accountservice.store.Accounts;
+import io.penstock.accountservice.store.DeviceRecords;
 import io.penstock.accountservice.store.Locks;
 import io.penstock.accountservice.store.StoredTokens;
 import io.penstock.claims.AccountClaims;
@@ -41,6 +42,7 @@ public class AccountSync {
     private final KeyVault vault;
     private final AuditLog audit;
     private final NewerClaims newerClaims;
+    private final DeviceRecords devices;
     private final Locks locks;
     private final Clock clock;
     private final long startSecond;
@@ -54,6 +56,7 @@ public class AccountSync {
             KeyVault vault,
             AuditLog audit,
             NewerClaims newerClaims,
+            DeviceRecords devices,
             Locks locks,
             Clock clock) {
         this.accounts = accounts;
@@ -64,6 +67,7 @@ public class AccountSync {
         this.vault = vault;
         this.audit = audit;
         this.newerClaims = newerClaims;
+        this.devices = devices;
         this.locks = locks;
         this.startSecond = clock.instant().getEpochSecond();
         this.clock = clock;
@@ -194,6 +198,7 @@ public class AccountSync {
         account.lastError = null;
         if (signed.deletion() != null && account.state == AccountState.DELETING) {
             vault.destroyOwner(accountId);
+            devices.expireAll(accountId, clock.instant().getEpochSecond());
             account.state = AccountState.DELETED;
             account.deletedAt = clock.instant();
             audit.append(Statement.SELF, "account.deleted", accountId, Map.of("public_key", account.publicKey));

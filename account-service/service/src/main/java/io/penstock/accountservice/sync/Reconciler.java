@@ -37,6 +37,7 @@ public class Reconciler {
 
     private final Accounts accounts;
     private final AccountSync sync;
+    private final DeviceSync devices;
     private final SyncQueue queue;
     private final SystemConnections system;
     private final OperatorKeys operatorKeys;
@@ -50,10 +51,14 @@ public class Reconciler {
     /** A comparison can take long, and must not delay the retirement of keys. */
     private final ScheduledExecutorService comparisons = Executors.newScheduledThreadPool(
             1, Thread.ofPlatform().daemon().name("claims-comparison").factory());
+    /** Filling an empty cluster with device records can take minutes. */
+    private final ScheduledExecutorService devicePushes = Executors.newScheduledThreadPool(
+            1, Thread.ofPlatform().daemon().name("device-pushes").factory());
 
     Reconciler(
             Accounts accounts,
             AccountSync sync,
+            DeviceSync devices,
             SyncQueue queue,
             SystemConnections system,
             OperatorKeys operatorKeys,
@@ -63,6 +68,7 @@ public class Reconciler {
             BackgroundJobs jobs) {
         this.accounts = accounts;
         this.sync = sync;
+        this.devices = devices;
         this.queue = queue;
         this.system = system;
         this.operatorKeys = operatorKeys;
@@ -94,6 +100,13 @@ public class Reconciler {
                 HOUSEKEEPING_SECONDS,
                 HOUSEKEEPING_SECONDS,
                 TimeUnit.SECONDS);
+        var _ = devicePushes.scheduleWithFixedDelay(
+                () -> guarded("pushing device records", devices::pushDue),
+                HOUSEKEEPING_SECONDS,
+                HOUSEKEEPING_SECONDS,
+                TimeUnit.SECONDS);
+        var _ = devicePushes.scheduleWithFixedDelay(
+                () -> guarded("tidying device records", devices::tidyUp), 1, 1, TimeUnit.MINUTES);
     }
 
     /** Another replica may have stopped between a change and its push. */
@@ -122,6 +135,7 @@ public class Reconciler {
         if (held.isPresent() && held.get().stream().allMatch(signed::agreesWith)) {
             return;
         }
+        held.ifPresent(nodes -> devices.repair(key -> !nodes.stream().allMatch(node -> node.agreesOn(key, signed))));
         forEachSigned(account -> {
             boolean agreed = held.isPresent()
                     && held.get().stream().allMatch(node -> node.agreesOn(account.publicKey(), signed));
@@ -141,6 +155,7 @@ public class Reconciler {
         digest.add(operator.meteringAccountPublicKey, operator.meteringAccountJwt);
         forEachSigned(
                 account -> digest.addHash(account.publicKey(), HexFormat.of().parseHex(account.jwtHash())));
+        devices.addTo(digest);
         return digest;
     }
 
@@ -199,5 +214,6 @@ public class Reconciler {
     void stop() {
         timer.shutdownNow();
         comparisons.shutdownNow();
+        devicePushes.shutdownNow();
     }
 }
