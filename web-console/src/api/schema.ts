@@ -3190,7 +3190,11 @@ export interface paths {
         delete: operations["deleteMqttDevice"];
         options?: never;
         head?: never;
-        patch?: never;
+        /**
+         * Change the topics of an MQTT device
+         * @description Its passwords stay, and its connections get the new topics.
+         */
+        patch: operations["updateMqttDevice"];
         trace?: never;
     };
     "/v1/operations/{operation}": {
@@ -7742,6 +7746,8 @@ export interface components {
             jwt: string | null;
             /** @description Whole text of a .creds file with the seed; only in this answer. Null when the key is yours, and in a replay. */
             creds: string | null;
+            /** @description For an MQTT device: 26 characters that work as its password, like the JWT. Null for other users, when the key is yours, and in a replay. */
+            short_password: string | null;
             /**
              * @description `secret_already_delivered` in a replay.
              * @enum {string|null}
@@ -8529,7 +8535,14 @@ export interface components {
             data: components["schemas"]["MqttDevice"][];
             page: components["schemas"]["Page"];
         };
-        /** @description The password and the commands are only in the first answer. */
+        /** @description Merge patch. A list replaces the present one, and at least one topic filter must remain. */
+        MqttDevicePatch: {
+            /** @description Filters of the topics that it may publish to. */
+            publish?: string[];
+            /** @description Filters of the topics that it may subscribe to. */
+            subscribe?: string[];
+        };
+        /** @description The passwords and the commands are only in the first answer. */
         MqttDeviceResult: {
             device: components["schemas"]["MqttDevice"];
             /** @description Null when the service has no MQTT listener. */
@@ -8537,6 +8550,8 @@ export interface components {
             username: string;
             /** @description A bearer JWT. */
             password: string | null;
+            /** @description 26 characters that work like `password`. Null when the account has reached its limit of them. */
+            short_password: string | null;
             /** @description A `mosquitto_pub` line; null without `mqtt_url` or topics to publish to. */
             publish_command: string | null;
             /** @description A `mosquitto_sub` line; null without `mqtt_url` or topics to subscribe to. */
@@ -19681,6 +19696,43 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    updateMqttDevice: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                device: string;
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["MqttDevicePatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MqttDevice"] | components["schemas"]["DryRun"];
+                };
             };
             default: components["responses"]["Problem"];
         };
