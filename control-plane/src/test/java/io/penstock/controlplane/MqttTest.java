@@ -49,12 +49,8 @@ class MqttTest extends PlanTest {
                 .containsExactly("a/b");
 
         Map.of(
-                        "a b",
-                        "white space",
                         "a/#/b",
                         "last level",
-                        "a/*",
-                        "+ and #",
                         "a,b",
                         "commas",
                         "$JS/API/#",
@@ -74,6 +70,44 @@ class MqttTest extends PlanTest {
         List<String> many = IntStream.range(0, 33).mapToObj(i -> i + "/#").toList();
         assertThat(create(tenant.api(), "c", many).status()).isEqualTo(422);
         succeeded(create(tenant.api(), "c", many.subList(0, 32)));
+    }
+
+    @Test
+    void changedTopicsReachAccountServiceEvenAfterAnOutage() {
+        TestingAccountService service = bean(TestingAccountService.class);
+        Answer made = succeeded(create(tenant.api(), "a", List.of("old")));
+        String id = made.text("device.id");
+        String path = "/v1/mqtt-devices/" + id;
+        Map<String, Object> none = Map.of("publish", List.of(), "subscribe", List.of());
+        assertThat(tenant.api().patch(path, none, "If-Match", "*").status()).isEqualTo(422);
+        succeeded(tenant.api().patch(path + "?dry_run=true", Map.of("publish", List.of("x")), "If-Match", "*"));
+        assertThat(service.deviceTags(id)).isNull();
+
+        Map<String, Object> change = Map.of("publish", List.of("New/#"));
+        succeeded(tenant.api().patch(path, change, "If-Match", made.text("device.etag")));
+        assertThat(service.deviceTags(id)).containsExactly("penstock-mqtt-pub-tree:New", "penstock-mqtt-sub:old");
+
+        List<String> tags = List.of("penstock-mqtt-sub:later");
+        service.down(true);
+        try {
+            assertThat(tenant.api()
+                            .patch("/v1/users/" + id, Map.of("tags", tags), "If-Match", "*")
+                            .status())
+                    .isEqualTo(503);
+        } finally {
+            service.down(false);
+        }
+        await(() -> tags.equals(service.deviceTags(id)));
+        assertThat(tenant.api()
+                        .get("/v1/orgs/" + tenant.org() + "/audit-events")
+                        .raw()
+                        .body())
+                .contains("mqtt_device.updated");
+        assertThat(tenant.api()
+                        .post("/v1/users/" + id + "/actions/rotate", Map.of(), "Idempotency-Key", "r")
+                        .text("short_password"))
+                .startsWith("short-")
+                .isNotEqualTo(made.text("short_password"));
     }
 
     @Test
@@ -116,20 +150,20 @@ class MqttTest extends PlanTest {
             bean(TestingAccountService.class).down(false);
         }
         Map<String, Object> body = Map.of("name", "a", "publish", List.of("a"));
-        String password = succeeded(tenant.api().post(devices(), body, "Idempotency-Key", "k"))
-                .text("password");
+        Answer made = succeeded(tenant.api().post(devices(), body, "Idempotency-Key", "k"));
+        String[] passwords = {made.text("password"), made.text("short_password")};
         assertThat(tenant.api()
                         .post(devices(), body, "Idempotency-Key", "k")
                         .raw()
                         .body())
                 .contains("secret_already_delivered")
-                .doesNotContain(password);
+                .doesNotContain(passwords);
         assertThat(tenant.api()
                         .get("/v1/orgs/" + tenant.org() + "/audit-events")
                         .raw()
                         .body())
                 .contains("mqtt_device.created")
-                .doesNotContain(password);
+                .doesNotContain(passwords);
     }
 
     @Test

@@ -26,6 +26,7 @@ public class MqttSeeds implements MatrixSeeds {
     public Optional<Map<String, Object>> body(String operationId, String name, Map<String, String> ids) {
         return switch (operationId) {
             case "createMqttDevice" -> Optional.of(device(name));
+            case "updateMqttDevice" -> Optional.of(Map.of("subscribe", List.of("commands/" + name)));
             case "updateMqtt" -> Optional.of(Map.of("queue_discard", "new"));
             case "sendMqttDeadLetters", "discardMqttDeadLetters" -> Optional.of(Map.of("sequences", List.of("2")));
             default -> Optional.empty();

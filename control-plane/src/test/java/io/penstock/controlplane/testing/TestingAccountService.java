@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
+import io.penstock.claims.UserClaims;
 import io.penstock.connectorapi.Lease;
 import io.penstock.connectorapi.SealRequest;
 import io.penstock.controlplane.clients.accountservice.AccountService;
@@ -52,6 +53,7 @@ public class TestingAccountService implements AccountService {
     private final Map<String, ConcurrentSkipListMap<String, Revocation>> revocations = new ConcurrentHashMap<>();
     private final List<String> revoked = new CopyOnWriteArrayList<>();
     private final List<ClientChange> changes = new CopyOnWriteArrayList<>();
+    private final Map<String, DeviceTopics> deviceTopics = new ConcurrentHashMap<>();
     private volatile boolean down;
 
     /** From now on nothing answers, or everything does again. */
@@ -197,14 +199,28 @@ public class TestingAccountService implements AccountService {
         }
         issueCommands.put(command.issuanceId(), command);
         String key = command.publicKey() == null ? key("U", command.issuanceId()) : command.publicKey();
+        boolean device = command.tags().stream().anyMatch(tag -> tag.startsWith(UserClaims.MQTT_TAG_PREFIX));
         Instant now = Instant.now();
         return new Issued(
                 key,
                 UUID.randomUUID().toString(),
                 "jwt-of-" + command.name(),
                 command.publicKey() == null ? "-----BEGIN USER NKEY SEED-----\nSUTESTING" + command.issuanceId() : null,
+                command.publicKey() == null && device ? "short-" + command.issuanceId() : null,
                 Instant.now(),
                 now.plusSeconds(command.ttlSeconds()));
+    }
+
+    @Override
+    public void putDeviceTopics(Reason why, String accountId, String userId, DeviceTopics topics) {
+        reachable();
+        deviceTopics.merge(userId, topics, (held, given) -> given.version() > held.version() ? given : held);
+    }
+
+    /** Null if the user's topics were never sent. */
+    public List<String> deviceTags(String userId) {
+        DeviceTopics topics = deviceTopics.get(userId);
+        return topics == null ? null : topics.tags();
     }
 
     @Override

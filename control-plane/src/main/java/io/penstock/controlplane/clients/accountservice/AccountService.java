@@ -66,8 +66,15 @@ public interface AccountService {
         }
     }
 
-    /** The JWT; `creds` holds a seed or is null. */
-    record Issued(String userPublicKey, String jti, String jwt, String creds, Instant issuedAt, Instant expiresAt) {
+    /** The JWT; `creds` holds a seed or is null. Only a device can get a `shortPassword`. */
+    record Issued(
+            String userPublicKey,
+            String jti,
+            String jwt,
+            String creds,
+            String shortPassword,
+            Instant issuedAt,
+            Instant expiresAt) {
         @Override
         public String toString() {
             return "Issued[" + userPublicKey + ", " + jti + "]";
@@ -156,6 +163,12 @@ public interface AccountService {
     void deleteGroup(Reason why, String accountId, String groupId);
 
     Issued issue(Reason why, String accountId, String groupId, IssueCommand command);
+
+    /** A device's tags at this version of its user. */
+    record DeviceTopics(List<String> tags, long version) {}
+
+    /** Applies the topics to everything issued to the device, unless a later version has been applied. */
+    void putDeviceTopics(Reason why, String accountId, String userId, DeviceTopics topics);
 
     /** Voids what was issued to the key until `before`, or until now when it is null; returns until when in truth. */
     Instant revoke(Reason why, String accountId, String userPublicKey, String reason, Instant before);

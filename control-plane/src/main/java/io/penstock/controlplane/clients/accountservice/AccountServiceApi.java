@@ -124,6 +124,14 @@ public interface AccountServiceApi {
             @PathParam("group") String group,
             IssueCommand command);
 
+    @PUT
+    @Path("/accounts/{account}/devices/{user}/topics")
+    Uni<Void> putDeviceTopics(
+            @NotBody Reason why,
+            @PathParam("account") String account,
+            @PathParam("user") String user,
+            AccountService.DeviceTopics topics);
+
     @GET
     @Path("/accounts/{account}")
     Uni<Revocations> revocations(@NotBody Reason why, @PathParam("account") String account);

@@ -110,6 +110,11 @@ public class HttpAccountService implements AccountService {
     }
 
     @Override
+    public void putDeviceTopics(Reason why, String accountId, String userId, DeviceTopics topics) {
+        await(why, api.putDeviceTopics(why, accountId, userId, topics));
+    }
+
+    @Override
     public Instant revoke(Reason why, String accountId, String userPublicKey, String reason, Instant before) {
         RevokeRequest request =
                 new RevokeRequest(userPublicKey, Objects.requireNonNullElse(reason, ""), seconds(before));

@@ -66,6 +66,7 @@ public class CredentialResource {
     private final Users userChanges;
     private final Issuing issuing;
     private final Revoking revoking;
+    private final TopicChanges topicChanges;
     private final Commands commands;
     private final DryRuns dryRuns;
     private final Audit audit;
@@ -84,6 +85,7 @@ public class CredentialResource {
             Users userChanges,
             Issuing issuing,
             Revoking revoking,
+            TopicChanges topicChanges,
             Commands commands,
             DryRuns dryRuns,
             Audit audit,
@@ -100,6 +102,7 @@ public class CredentialResource {
         this.userChanges = userChanges;
         this.issuing = issuing;
         this.revoking = revoking;
+        this.topicChanges = topicChanges;
         this.commands = commands;
         this.dryRuns = dryRuns;
         this.audit = audit;
@@ -249,11 +252,20 @@ public class CredentialResource {
                     + "yours, and in a replay.")
             String creds,
 
+            @Nullable
+            @Doc("For an MQTT device: 26 characters that work as its password, like the JWT. Null for other users, "
+                    + "when the key is yours, and in a replay.")
+            String shortPassword,
+
             @Nullable @Doc(value = "`secret_already_delivered` in a replay.", values = "secret_already_delivered")
             String code) {
         static IssueResult of(Issuing.Result result) {
             return new IssueResult(
-                    result.issuance(), result.jwt(), result.creds(), result.jwt() == null ? DELIVERED : null);
+                    result.issuance(),
+                    result.jwt(),
+                    result.creds(),
+                    result.shortPassword(),
+                    result.jwt() == null ? DELIVERED : null);
         }
 
         @Override
@@ -344,6 +356,9 @@ public class CredentialResource {
             // Also when nothing changed: an earlier call may have ended before account-service was told.
             enforceDisabled(id);
         }
+        if (!outcome.before().tags().equals(outcome.after().tags())) {
+            topicChanges.send(why("user.update"), tenancy.onResource(request.principal(), id, Scope::orgId), id);
+        }
         return Etags.ok(outcome.after());
     }
 
@@ -400,7 +415,7 @@ public class CredentialResource {
         return new Idempotency.Answer<>(
                 201,
                 IssueResult.of(result),
-                new IssueResult(result.issuance(), null, null, DELIVERED),
+                new IssueResult(result.issuance(), null, null, null, DELIVERED),
                 null,
                 "/v1/users/" + id + "/issuances");
     }

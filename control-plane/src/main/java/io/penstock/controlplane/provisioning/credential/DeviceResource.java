@@ -1,5 +1,8 @@
 package io.penstock.controlplane.provisioning.credential;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.claims.DeviceRecord;
+import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.clients.region.Regions;
@@ -32,6 +35,7 @@ import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.HeaderParam;
+import jakarta.ws.rs.PATCH;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
@@ -39,12 +43,15 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
 import org.jboss.resteasy.reactive.RestResponse;
 
-/** MQTT devices: users with a bearer JWT that is limited to their topics. */
+/** MQTT devices: users whose passwords are limited to their topics. */
 @Path("/v1")
 @Tag("mqtt")
 @Produces("application/json")
@@ -62,6 +69,7 @@ public class DeviceResource {
     private final CredentialResource credentials;
     private final DeviceGroups groups;
     private final Issuing issuing;
+    private final TopicChanges topicChanges;
     private final Reconciler reconciler;
     private final LedgerMirror ledger;
     private final CredentialViews views;
@@ -70,6 +78,7 @@ public class DeviceResource {
     private final Paging paging;
     private final Idempotency idempotency;
     private final Audit audit;
+    private final Clock clock;
 
     DeviceResource(
             RequestInfo request,
@@ -80,6 +89,7 @@ public class DeviceResource {
             CredentialResource credentials,
             DeviceGroups groups,
             Issuing issuing,
+            TopicChanges topicChanges,
             Reconciler reconciler,
             LedgerMirror ledger,
             CredentialViews views,
@@ -87,7 +97,8 @@ public class DeviceResource {
             DryRuns dryRuns,
             Paging paging,
             Idempotency idempotency,
-            Audit audit) {
+            Audit audit,
+            Clock clock) {
         this.request = request;
         this.tenancy = tenancy;
         this.accounts = accounts;
@@ -96,6 +107,7 @@ public class DeviceResource {
         this.credentials = credentials;
         this.groups = groups;
         this.issuing = issuing;
+        this.topicChanges = topicChanges;
         this.reconciler = reconciler;
         this.ledger = ledger;
         this.views = views;
@@ -104,6 +116,7 @@ public class DeviceResource {
         this.paging = paging;
         this.idempotency = idempotency;
         this.audit = audit;
+        this.clock = clock;
     }
 
     @Schema(
@@ -125,6 +138,16 @@ public class DeviceResource {
 
             @Nullable @Doc(value = "Life of its passwords, 1m to 8760h; 8760h by default.", format = "duration-go")
             String ttl) {}
+
+    @Schema(
+            input = true,
+            description = "Merge patch. A list replaces the present one, and at least one topic filter must remain.")
+    public record MqttDevicePatch(
+            @Doc(value = "Filters of the topics that it may publish to.", maxItems = DeviceTopics.MAX_FILTERS)
+            List<String> publish,
+
+            @Doc(value = "Filters of the topics that it may subscribe to.", maxItems = DeviceTopics.MAX_FILTERS)
+            List<String> subscribe) {}
 
     @Schema(description = "A user of the account. The routes of users rotate, revoke and disable it.")
     public record MqttDevice(
@@ -166,7 +189,7 @@ public class DeviceResource {
         }
     }
 
-    @Schema(description = "The password and the commands are only in the first answer.")
+    @Schema(description = "The passwords and the commands are only in the first answer.")
     public record MqttDeviceResult(
             MqttDevice device,
 
@@ -175,6 +198,10 @@ public class DeviceResource {
 
             String username,
             @Nullable @Doc("A bearer JWT.") String password,
+
+            @Nullable
+            @Doc("26 characters that work like `password`. Null when the account has reached its limit of them.")
+            String shortPassword,
 
             @Nullable @Doc("A `mosquitto_pub` line; null without `mqtt_url` or topics to publish to.")
             String publishCommand,
@@ -185,15 +212,17 @@ public class DeviceResource {
             @Nullable @Doc(values = CredentialResource.DELIVERED)
             String code) {
 
-        /** @param password null for a replay */
-        static MqttDeviceResult of(MqttDevice device, String url, String password) {
-            DeviceCommands commands =
-                    url == null || password == null ? null : new DeviceCommands(url, device.name(), password);
+        /** Both passwords are null for a replay. */
+        static MqttDeviceResult of(MqttDevice device, String url, String password, String shortPassword) {
+            DeviceCommands commands = url == null || password == null
+                    ? null
+                    : new DeviceCommands(url, device.name(), Objects.requireNonNullElse(shortPassword, password));
             return new MqttDeviceResult(
                     device,
                     url,
                     device.name(),
                     password,
+                    shortPassword,
                     commands == null ? null : commands.publish(device.publish()),
                     commands == null ? null : commands.subscribe(device.subscribe()),
                     password == null ? CredentialResource.DELIVERED : null);
@@ -257,8 +286,8 @@ public class DeviceResource {
             MqttDevice device = MqttDevice.of(issued.user());
             return new Idempotency.Answer<>(
                     201,
-                    MqttDeviceResult.of(device, created.url(), issued.jwt()),
-                    MqttDeviceResult.of(device, created.url(), null),
+                    MqttDeviceResult.of(device, created.url(), issued.jwt(), issued.shortPassword()),
+                    MqttDeviceResult.of(device, created.url(), null, null),
                     null,
                     path(device.id()));
         });
@@ -270,6 +299,57 @@ public class DeviceResource {
     @Endpoint(id = "getMqttDevice", summary = "Read an MQTT device")
     public RestResponse<MqttDevice> get(@PathParam("device") @Doc(id = "usr") String id) {
         return Etags.ok(find(id));
+    }
+
+    @PATCH
+    @Requires(Permission.CREDENTIALS_WRITE)
+    @Path("/mqtt-devices/{device}")
+    @Consumes({"application/merge-patch+json", "application/json"})
+    @Endpoint(
+            id = "updateMqttDevice",
+            summary = "Change the topics of an MQTT device",
+            description = "Its passwords stay, and its connections get the new topics.",
+            parameters = "IfMatchRequired")
+    public RestResponse<MqttDevice> update(
+            @PathParam("device") @Doc(id = "usr") String id,
+            @HeaderParam("If-Match") String ifMatch,
+            @QueryParam("dry_run") boolean dryRun,
+            Body<MqttDevicePatch> body) {
+        ObjectNode raw = body.object();
+        MqttDevicePatch patch = body.read();
+        Function<Scope, Outcome<MqttDevice>> work = scope -> changeTopics(scope, id, ifMatch, raw, patch);
+        if (dryRun) {
+            return DryRuns.answer(dryRuns.of(id, work));
+        }
+        MqttDevice device = tenancy.onResource(request.principal(), id, work).after();
+        topicChanges.send(
+                new AccountService.Reason(request.principal().userId(), "device.update", request.requestId()),
+                tenancy.onResource(request.principal(), id, Scope::orgId),
+                id);
+        return Etags.ok(device);
+    }
+
+    private Outcome<MqttDevice> changeTopics(
+            Scope scope, String id, String ifMatch, ObjectNode raw, MqttDevicePatch patch) {
+        UserEntity user = device(scope, id);
+        MqttDevice before = MqttDevice.of(views.user(user));
+        Etags.require(ifMatch, before.etag());
+        DeviceTopics topics = DeviceTopics.checked(
+                raw.has("publish") ? patch.publish() : before.publish(),
+                raw.has("subscribe") ? patch.subscribe() : before.subscribe());
+        String tags = UserTags.write(DeviceRecord.withTopics(UserTags.read(user.tags), topics.tags()));
+        if (!tags.equals(user.tags)) {
+            user.tags = tags;
+            user.updatedAt = clock.instant();
+            rows.flush();
+            topicChanges.note(scope, user);
+            audit.success(
+                    scope,
+                    "mqtt_device.updated",
+                    path(id),
+                    Map.of("name", user.name, "publish", topics.publish(), "subscribe", topics.subscribe()));
+        }
+        return Outcome.changed(before, MqttDevice.of(views.user(user)));
     }
 
     @DELETE
@@ -321,13 +401,15 @@ public class DeviceResource {
     }
 
     private MqttDevice find(String id) {
-        return tenancy.onResource(request.principal(), id, scope -> {
-            UserEntity user = rows.get(scope, id);
-            if (!groups.ids(user.accountId).contains(user.groupId)) {
-                throw ProblemException.notFound();
-            }
-            return MqttDevice.of(views.user(user));
-        });
+        return tenancy.onResource(request.principal(), id, scope -> MqttDevice.of(views.user(device(scope, id))));
+    }
+
+    private UserEntity device(Scope scope, String id) {
+        UserEntity user = rows.get(scope, id);
+        if (!groups.ids(user.accountId).contains(user.groupId)) {
+            throw ProblemException.notFound();
+        }
+        return user;
     }
 
     private static String path(String id) {

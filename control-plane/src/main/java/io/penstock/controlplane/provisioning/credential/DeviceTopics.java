@@ -114,7 +114,9 @@ record DeviceTopics(List<String> publish, List<String> subscribe) {
         }
         try {
             if (subject(filter).length() > MAX_SUBJECT_CHARS) {
-                throw invalid(field, "at most " + MAX_SUBJECT_CHARS + " characters, where a dot counts twice");
+                throw invalid(
+                        field,
+                        "at most " + MAX_SUBJECT_CHARS + " characters, where a dot counts as two and a space as four");
             }
         } catch (InvalidTopicException malformed) {
             throw invalid(field, malformed.getMessage());

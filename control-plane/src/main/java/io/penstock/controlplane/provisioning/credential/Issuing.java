@@ -44,6 +44,7 @@ public class Issuing {
     private final CredentialViews views;
     private final AccountService accountService;
     private final Reconciler reconciler;
+    private final TopicChanges topicChanges;
     private final Locator locator;
     private final Audit audit;
     private final RequestInfo request;
@@ -58,6 +59,7 @@ public class Issuing {
             CredentialViews views,
             AccountService accountService,
             Reconciler reconciler,
+            TopicChanges topicChanges,
             Locator locator,
             Audit audit,
             RequestInfo request,
@@ -70,6 +72,7 @@ public class Issuing {
         this.views = views;
         this.accountService = accountService;
         this.reconciler = reconciler;
+        this.topicChanges = topicChanges;
         this.locator = locator;
         this.audit = audit;
         this.request = request;
@@ -77,8 +80,13 @@ public class Issuing {
         this.clock = clock;
     }
 
-    /** What came out; `jwt` and `creds` go to the caller and nowhere else. Both are null when they were delivered before. */
-    public record Result(CredentialViews.User user, CredentialViews.Issuance issuance, String jwt, String creds) {
+    /** What came out; the secrets go to the caller and nowhere else. They are null when they were delivered before. */
+    public record Result(
+            CredentialViews.User user,
+            CredentialViews.Issuance issuance,
+            String jwt,
+            String creds,
+            String shortPassword) {
         @Override
         public String toString() {
             return "Result[" + issuance.id() + "]";
@@ -131,7 +139,7 @@ public class Issuing {
         Optional<IssuanceEntity> earlier =
                 wish.issueKey() == null ? Optional.empty() : issuances.ofIssueKey(userId, wish.issueKey());
         if (earlier.isPresent()) {
-            Result delivered = new Result(views.user(user), views.issuance(earlier.get()), null, null);
+            Result delivered = new Result(views.user(user), views.issuance(earlier.get()), null, null, null);
             return new Plan(scope.orgId(), user, null, earlier.get().id, delivered);
         }
         IssuanceEntity row = new IssuanceEntity();
@@ -213,6 +221,10 @@ public class Issuing {
             user.state = "active";
             user.updatedAt = clock.instant();
             users.flush();
+            if (!user.tags.equals(plan.user().tags)) {
+                // The change may have reached account-service before this JWT was recorded there.
+                topicChanges.note(scope, user);
+            }
             audit.success(
                     scope,
                     "credential.issued",
@@ -226,7 +238,8 @@ public class Issuing {
                             issued.userPublicKey(),
                             "seed_made_here",
                             issued.creds() != null));
-            return new Result(views.user(user), views.issuance(row), issued.jwt(), issued.creds());
+            return new Result(
+                    views.user(user), views.issuance(row), issued.jwt(), issued.creds(), issued.shortPassword());
         });
     }
 

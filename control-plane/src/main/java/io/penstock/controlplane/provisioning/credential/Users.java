@@ -32,6 +32,7 @@ public class Users {
     private final IssuanceRepository issuances;
     private final CredentialViews views;
     private final AccountService accountService;
+    private final TopicChanges topicChanges;
     private final Locator locator;
     private final Audit audit;
     private final Ids ids;
@@ -44,6 +45,7 @@ public class Users {
             IssuanceRepository issuances,
             CredentialViews views,
             AccountService accountService,
+            TopicChanges topicChanges,
             Locator locator,
             Audit audit,
             Ids ids,
@@ -54,6 +56,7 @@ public class Users {
         this.issuances = issuances;
         this.views = views;
         this.accountService = accountService;
+        this.topicChanges = topicChanges;
         this.locator = locator;
         this.audit = audit;
         this.ids = ids;
@@ -128,6 +131,9 @@ public class Users {
             row.updatedAt = clock.instant();
             users.flush();
             audit.success(scope, "user.updated", "/v1/users/" + id, Audit.named(row.name, changed));
+        }
+        if (changed.containsKey("tags")) {
+            topicChanges.note(scope, row);
         }
         Outcome<CredentialViews.User> outcome = Outcome.changed(before, views.user(row));
         if (changed.containsKey("rate_limits") && !issuances.open(id).isEmpty()) {
