@@ -23,7 +23,8 @@ export function SecretDialog({ title, lead, what, secret, commands, onDone, chil
   const [stored, setStored] = useState(false);
   const [asked, setAsked] = useState(false);
   const leave = () => (stored ? onDone() : setAsked(true));
-  const hidden = `${secret.slice(0, 12)}${'•'.repeat(24)}`;
+  // Only long secrets begin with a prefix that may be shown.
+  const hidden = `${secret.slice(0, secret.length > 32 ? 12 : 0)}${'•'.repeat(24)}`;
   return (
     <Dialog
       opened
