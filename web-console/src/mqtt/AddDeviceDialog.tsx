@@ -1,37 +1,26 @@
 import { useState } from 'react';
 import { useHere } from '../frame/here';
 import { FormDialog } from '../ui/FormDialog';
-import { LinesField, PlainField } from '../ui/FormFields';
+import { PlainField } from '../ui/FormFields';
 import { useCreateDevice } from './api';
 import { PasswordDialog } from './DeviceDialogs';
-import { filterHint, readFilters } from './topics';
-
-const LISTS = [
-  { key: 'publish', label: 'May publish to', root: 'devices' },
-  { key: 'subscribe', label: 'May subscribe to', root: 'commands' },
-] as const;
+import { missingTopic, readTopics, TopicFields, type TopicTexts } from './TopicFields';
 
 /** Adds a device and shows its password. The topics follow the name until they are edited. */
 export function AddDeviceDialog({ account, onClose }: { account: string; onClose: () => void }) {
   const [name, setName] = useState('');
-  const [typed, setTyped] = useState<{ publish?: string; subscribe?: string }>({});
+  const [typed, setTyped] = useState<Partial<TopicTexts>>({});
   const [made, setMade] = useState<{ password: string; commands: string[] } | null>(null);
   const bearerAllowed = useHere().account.limits.bearer_tokens_allowed;
   const create = useCreateDevice(account);
   if (made) return <PasswordDialog account={account} name={name} {...made} onDone={onClose} />;
 
-  const textOf = ({ key, root }: (typeof LISTS)[number]) => typed[key] ?? (name ? `${root}/${name}/#` : '');
-  const filters = { publish: readFilters(textOf(LISTS[0])), subscribe: readFilters(textOf(LISTS[1])) };
-  const noTopic = filters.publish.length + filters.subscribe.length === 0 ? 'Give at least one topic.' : null;
+  const under = (root: string) => (name ? `${root}/${name}/#` : '');
+  const texts = { publish: under('devices'), subscribe: under('commands'), ...typed };
   const reasons = create.call.error?.fieldReasons ?? {};
-  const errorOf = (key: keyof typeof filters) =>
-    reasons[key] ??
-    create.variables?.[key]
-      ?.map((filter, i) => reasons[`${key}[${i}]`] && `${filter}: ${reasons[`${key}[${i}]`]}`)
-      .find(Boolean);
   const submit = () =>
     create.mutate(
-      { name, ...filters },
+      { name, ...readTopics(texts) },
       {
         onSuccess: (result) => {
           setMade(result);
@@ -46,7 +35,7 @@ export function AddDeviceDialog({ account, onClose }: { account: string; onClose
       title="Add device"
       lead="You get a password that lasts a year and works only over MQTT, for these topics."
       act="Add device"
-      blocked={name ? noTopic : 'Give the device a name.'}
+      blocked={name ? missingTopic(texts) : 'Give the device a name.'}
       call={create.call}
       onSubmit={submit}
     >
@@ -59,19 +48,12 @@ export function AddDeviceDialog({ account, onClose }: { account: string; onClose
         onChange={setName}
         error={reasons.name}
       />
-      {LISTS.map((list) => (
-        <LinesField
-          key={list.key}
-          label={list.label}
-          value={textOf(list)}
-          onChange={(text) => setTyped({ ...typed, [list.key]: text })}
-          help={
-            filterHint(filters[list.key]) ??
-            'One topic on each line. + stands for one level, and # for the rest. Empty allows nothing.'
-          }
-          error={errorOf(list.key)}
-        />
-      ))}
+      <TopicFields
+        texts={texts}
+        sent={create.variables}
+        reasons={reasons}
+        onChange={(change) => setTyped({ ...typed, ...change })}
+      />
       {bearerAllowed ? null : (
         <p className="small ink2">
           This also allows bearer tokens in the account, which needs an admin. MQTT clients cannot sign with a key.

@@ -6,7 +6,8 @@ import { noteDone } from '../ui/done-notes';
 import { Choice } from '../ui/Field';
 import { FormDialog } from '../ui/FormDialog';
 import { SecretDialog } from '../ui/SecretDialog';
-import { type Device, useDeleteDevice, useNewPassword } from './api';
+import { type Device, useChangeTopics, useDeleteDevice, useNewPassword } from './api';
+import { missingTopic, readTopics, TopicFields } from './TopicFields';
 
 interface PasswordProps {
   account: string;
@@ -46,6 +47,34 @@ export function PasswordDialog({ account, name, password, commands = [], onDone 
 interface Props {
   device: Device;
   onClose: () => void;
+}
+
+export function EditTopicsDialog({ device, onClose }: Props) {
+  const [texts, setTexts] = useState({ publish: device.publish.join('\n'), subscribe: device.subscribe.join('\n') });
+  const change = useChangeTopics(device);
+  const saved = () => {
+    noteDone(`Topics of ${device.name} saved.`);
+    onClose();
+  };
+  return (
+    <FormDialog
+      opened
+      onClose={onClose}
+      title={<span className="break">Topics of {device.name}</span>}
+      lead="The device keeps its password and its connection. Subscriptions that are no longer allowed get no more messages."
+      act="Save topics"
+      blocked={missingTopic(texts)}
+      call={change.call}
+      onSubmit={() => change.mutate(readTopics(texts), { onSuccess: saved })}
+    >
+      <TopicFields
+        texts={texts}
+        sent={change.variables}
+        reasons={change.call.error?.fieldReasons ?? {}}
+        onChange={(typed) => setTexts({ ...texts, ...typed })}
+      />
+    </FormDialog>
+  );
 }
 
 const OVERLAPS = [

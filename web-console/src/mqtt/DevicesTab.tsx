@@ -10,7 +10,7 @@ import { StateMark } from '../ui/StateMark';
 import { Empty } from '../ui/states';
 import { TerraformDialog } from '../ui/Terraform';
 import { type Device, useDevices } from './api';
-import { DeleteDeviceDialog, NewPasswordDialog } from './DeviceDialogs';
+import { DeleteDeviceDialog, EditTopicsDialog, NewPasswordDialog } from './DeviceDialogs';
 import { Filters, useSearchField } from './parts';
 
 const COLUMNS: Column<Device>[] = [
@@ -56,7 +56,9 @@ export function DevicesTab({ account, add }: { account: string; add: React.React
   const { search, field } = useSearchField('Exact name');
   const devices = useDevices(account, search);
   const denied = useDenied('credentials:write');
-  const [open, setOpen] = useState<{ dialog: 'password' | 'terraform' | 'delete'; device: Device } | null>(null);
+  const [open, setOpen] = useState<{ dialog: 'topics' | 'password' | 'terraform' | 'delete'; device: Device } | null>(
+    null,
+  );
   const close = () => setOpen(null);
   const actions: Column<Device> = {
     id: 'actions',
@@ -65,9 +67,10 @@ export function DevicesTab({ account, add }: { account: string; add: React.React
     className: 'num',
     cell: (device) => (
       <MoreActions what={device.name} blocked={denied}>
-        <Menu.Item data-autofocus onClick={() => setOpen({ dialog: 'password', device })}>
-          New password
+        <Menu.Item data-autofocus onClick={() => setOpen({ dialog: 'topics', device })}>
+          Edit topics
         </Menu.Item>
+        <Menu.Item onClick={() => setOpen({ dialog: 'password', device })}>New password</Menu.Item>
         <Menu.Item onClick={() => setOpen({ dialog: 'terraform', device })}>Copy as Terraform</Menu.Item>
         <Menu.Item onClick={() => setOpen({ dialog: 'delete', device })}>Delete device</Menu.Item>
       </MoreActions>
@@ -95,6 +98,7 @@ export function DevicesTab({ account, add }: { account: string; add: React.React
           </>
         )}
       </Listing>
+      {open?.dialog === 'topics' ? <EditTopicsDialog device={open.device} onClose={close} /> : null}
       {open?.dialog === 'password' ? <NewPasswordDialog device={open.device} onClose={close} /> : null}
       {open?.dialog === 'delete' ? <DeleteDeviceDialog device={open.device} onClose={close} /> : null}
       {open?.dialog === 'terraform' ? (

@@ -51,7 +51,7 @@ export function useCreateDevice(account: string) {
           'The device was added, but its password was lost on the way. Choose “New password” in its row.',
         );
       return {
-        password: made.password,
+        password: made.short_password ?? made.password,
         commands: [made.publish_command, made.subscribe_command].filter((command) => command !== null),
       };
     },
@@ -63,15 +63,27 @@ export function useNewPassword(device: Device) {
   return useWrite({
     changes: DEVICE_CHANGES,
     send: async (overlap: string, header) => {
-      const { jwt } = body(
+      const { jwt, short_password } = body(
         await api.POST('/v1/users/{user}/actions/rotate', {
           params: { path: { user: device.id }, header },
           body: { overlap },
         }),
       );
       if (!jwt) throw new Error('The password was issued, but its answer was lost. Issue another one.');
-      return jwt;
+      return short_password ?? jwt;
     },
+  });
+}
+
+export function useChangeTopics(device: Device) {
+  return useWrite({
+    changes: DEVICE_CHANGES,
+    send: (topics: S['MqttDevicePatch']) =>
+      api.PATCH('/v1/mqtt-devices/{device}', {
+        params: { path: { device: device.id }, header: { 'If-Match': device.etag } },
+        headers: { 'Content-Type': 'application/merge-patch+json' },
+        body: topics,
+      }),
   });
 }
 

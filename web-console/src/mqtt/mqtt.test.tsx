@@ -26,7 +26,20 @@ it('adds a device with pasted topics, and copies a command whose password stays 
     subscribe: ['commands/oven/#'],
   });
   expect(await navigator.clipboard.readText()).toContain(`-P ${PASSWORD} `);
-  expect(document.body.innerHTML).not.toContain(PASSWORD);
+  expect(document.body.innerHTML).not.toContain(PASSWORD.slice(0, 12));
+});
+
+it('changes the topics of a device in place', async () => {
+  const { api, user } = open();
+  await user.click(await screen.findByLabelText('More actions: press-7'));
+  await user.click(await screen.findByText('Edit topics'));
+  await dialog();
+  fill(/^May subscribe to/, ' z2m/Living Room/# \n');
+  await user.click(screen.getByText('Save topics'));
+  await screen.findByText('Topics of press-7 saved.');
+  expect(api.state.mqtt.devices).toMatchObject([
+    { publish: ['plant/press-7/#', 'alarms/+/press-7'], subscribe: ['z2m/Living Room/#'] },
+  ]);
 });
 
 it('removes the session whose client id has characters of a URL', async () => {

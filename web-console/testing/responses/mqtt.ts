@@ -5,7 +5,7 @@ import { idOf, IDS } from '../ids';
 
 const AT = '2026-11-30T09:00:00Z';
 export const MQTT_URL = 'mqtt://127.0.0.1:1883';
-export const PASSWORD = 'eyJ0eXAiOiJKV1QifQ.testing-device.signature';
+export const PASSWORD = 'testingdevicepassword23456';
 
 const DEVICE: Device = {
   id: idOf('usr', 'press'),
@@ -135,7 +135,8 @@ export const mqttRoutes = [
       device: added(state.mqtt.devices, { ...DEVICE, id: idOf('usr', 'added'), ...body }),
       mqtt_url: MQTT_URL,
       username: body.name,
-      password: PASSWORD,
+      password: 'eyJ0eXAiOiJKV1QifQ.testing-device.signature',
+      short_password: PASSWORD,
       publish_command: `mosquitto_pub -h 127.0.0.1 -p 1883 -V 5 -q 1 -u oven -P ${PASSWORD} -t devices/oven/test -m hello`,
       subscribe_command: null,
       code: null,
@@ -147,5 +148,12 @@ export const mqttRoutes = [
     'POST /dead-letters/actions/send': ({ state, body }) =>
       sendOne(state.mqtt, String(body.sequences ?? body.start_seq ?? 1), body.all === true),
     'POST /dead-letters/actions/discard': ({ state }) => ({ discarded: state.mqtt.deadLetters.splice(0).length }),
+  }),
+  routes('/v1/mqtt-devices/{device}', {
+    PATCH: ({ state, params, body }) => {
+      const changed = { ...DEVICE, ...state.mqtt.devices.find((row) => row.id === params.device), ...body };
+      state.mqtt.devices = state.mqtt.devices.map((row) => (row.id === changed.id ? changed : row));
+      return changed;
+    },
   }),
 ];
