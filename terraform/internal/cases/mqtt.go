@@ -1,6 +1,6 @@
 package cases
 
-var mqttDevice = Case{Name: "mqtt_device", Ignore: []string{"password", "store_in_state", "issued_at", "expires_at"}, First: `resource "penstock_mqtt_device" "x" {
+var mqttDevice = Case{Name: "mqtt_device", Ignore: []string{"password", "short_password", "store_in_state", "issued_at", "expires_at"}, First: `resource "penstock_mqtt_device" "x" {
   account = penstock_account.a.id
   name    = "press-7"
   publish = ["plant/press-7/#", "/v1.2/+/state"]
@@ -8,6 +8,7 @@ var mqttDevice = Case{Name: "mqtt_device", Ignore: []string{"password", "store_i
   account        = penstock_account.a.id
   name           = "press-7"
   publish        = ["plant/press-7/#", "/v1.2/+/state"]
+  subscribe      = ["commands/press-7"]
   store_in_state = true
 }
 resource "penstock_mqtt_settings" "x" {

@@ -117,6 +117,7 @@ func issue(ctx context.Context, env *engine.Env, template string, address, plan 
 	}
 	issuance, _ := answer.Body["issuance"].(api.Object)
 	issuance = with(issuance, "creds", answer.Body["creds"])
+	issuance = with(issuance, "short_password", answer.Body["short_password"])
 	answer.Body = with(issuance, "jwt", answer.Body["jwt"])
 	return answer, nil
 }

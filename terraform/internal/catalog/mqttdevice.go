@@ -14,8 +14,8 @@ import (
 // MqttDevice is a user that connects over MQTT with a password.
 var MqttDevice = &engine.Kind{
 	Name: "mqtt_device",
-	Doc: "An MQTT login that is limited to its topics. Set `store_in_state` to get its `password`. To keep the password out of the state, " +
-		"use the `jwt` of the ephemeral resource `penstock_credential`, with this `id` as its `user`. An account's first device needs an admin, " +
+	Doc: "An MQTT login that is limited to its topics. Set `store_in_state` to get its `short_password` and `password`. A change of topics keeps both. To keep them out of the state, " +
+		"use the `short_password` or `jwt` of the ephemeral resource `penstock_credential`, with this `id` as its `user`. An account's first device needs an admin, " +
 		"because it creates the group `mqtt-devices` and turns `bearer_tokens_allowed` on. Destroying a device revokes its passwords.",
 	Collection:   "/v1/accounts/{account}/mqtt/devices",
 	Item:         "/v1/mqtt-devices/{id}",
@@ -23,12 +23,12 @@ var MqttDevice = &engine.Kind{
 	ParentAttr:   "account",
 	NameField:    "name",
 	Identity:     []string{"id"},
-	CreateSchema: "MqttDeviceCreate", ObjectSchema: "MqttDevice",
+	CreateSchema: "MqttDeviceCreate", PatchSchema: "MqttDevicePatch", ObjectSchema: "MqttDevice",
 	Example:  "such as acme/prod/orders/press-7",
 	Validate: validateDevice,
 	Plan:     planDevice,
 	Create:   createDevice,
-	Change:   rotateDevice,
+	Change:   changeDevice,
 	Finish:   finishDevice,
 	Attrs: append([]kind.Attr{
 		id("`usr_…`: a device is a user"),
@@ -37,7 +37,8 @@ var MqttDevice = &engine.Kind{
 		topicFilters("publish", "Topic filters that it may publish to; empty: none"),
 		topicFilters("subscribe", "Topic filters that it may subscribe to; empty: none"),
 		{Name: "ttl", Type: kind.Duration, Mode: kind.Optional, Local: true, Min: int64(time.Minute), Max: int64(8760 * time.Hour), Doc: "Life of the password; default: a year. A change rotates it"},
-		{Name: "password", Type: kind.String, Mode: kind.Computed, Local: true, Sensitive: true, Doc: "The MQTT password, for any user name; null unless store_in_state is set"},
+		{Name: "password", Type: kind.String, Mode: kind.Computed, Local: true, Sensitive: true, Doc: "The MQTT password as a JWT, for any user name; null unless store_in_state is set"},
+		{Name: "short_password", Type: kind.String, Mode: kind.Computed, Local: true, Sensitive: true, Doc: "26 characters that work like `password`; null unless store_in_state is set. A device from before release 0.4 gets one at its next rotation"},
 		{Name: "issued_at", Type: kind.Time, Mode: kind.Computed, Local: true, Doc: "When the device was created, or when Terraform last rotated its password"},
 		volatile(computed("expires_at", kind.Time, "When its newest password ends. Set rotate_after to renew it before then")),
 		createdAt(),
@@ -46,7 +47,7 @@ var MqttDevice = &engine.Kind{
 }
 
 func topicFilters(name, doc string) kind.Attr {
-	return kind.Attr{Name: name, Type: kind.Set, Mode: kind.Follow, Change: kind.Replaced, Check: check.DeviceTopic, Doc: doc}
+	return kind.Attr{Name: name, Type: kind.Set, Mode: kind.Follow, Check: check.DeviceTopic, Doc: doc}
 }
 
 func deviceRotationAttrs() []kind.Attr {
@@ -69,17 +70,17 @@ func validateDevice(config kind.Values) []engine.Fault {
 func planDevice(_ context.Context, env *engine.Env, step *engine.PlanStep) error {
 	if step.State != nil {
 		if why := dueFor(step, env.Time(), "issued_at", "password", "ttl"); why != "" {
-			open(step, "password", "issued_at", "expires_at")
+			open(step, "password", "short_password", "issued_at", "expires_at")
 			step.Warnings = append(step.Warnings, "The password is rotated: "+why+".")
 		}
 	}
 	if kind.IsUnknown(step.Plan["store_in_state"]) {
-		open(step, "password")
+		open(step, "password", "short_password")
 	}
 	if mayStore(step.Plan) {
 		step.Warnings = append(step.Warnings, "store_in_state keeps a secret in the state: everybody who can read the state can connect with it.")
 	} else {
-		step.Plan["password"] = nil
+		step.Plan["password"], step.Plan["short_password"] = nil, nil
 	}
 	return nil
 }
@@ -98,13 +99,19 @@ func createDevice(ctx context.Context, env *engine.Env, k *engine.Kind, plan kin
 		return nil, k.ExplainExisting(err, plan)
 	}
 	device, _ := answer.Body["device"].(api.Object)
-	answer.Body = with(device, "password", answer.Body["password"])
+	answer.Body = with(with(device, "password", answer.Body["password"]), "short_password", answer.Body["short_password"])
 	return answer, nil
 }
 
-// rotateDevice reads the device before it rotates, so that a failed read cannot lose the new password.
-func rotateDevice(ctx context.Context, env *engine.Env, k *engine.Kind, state, plan kind.Values, _ api.Object, _ string) (*api.Answer, error) {
-	device, err := k.Load(ctx, env, state)
+// changeDevice rotates last, so that a failed call cannot lose the new password.
+func changeDevice(ctx context.Context, env *engine.Env, k *engine.Kind, state, plan kind.Values, patch api.Object, etag string) (*api.Answer, error) {
+	var device *api.Answer
+	var err error
+	if len(patch) > 0 {
+		device, err = k.PatchItem(ctx, env, state, patch, etag)
+	} else {
+		device, err = k.Load(ctx, env, state)
+	}
 	if err != nil || !kind.IsUnknown(plan["issued_at"]) {
 		return device, err
 	}
@@ -113,6 +120,7 @@ func rotateDevice(ctx context.Context, env *engine.Env, k *engine.Kind, state, p
 		return nil, err
 	}
 	device.Body["password"], device.Body["issued_at"], device.Body["expires_at"] = issued.Body["jwt"], issued.Body["issued_at"], issued.Body["expires_at"]
+	device.Body["short_password"] = issued.Body["short_password"]
 	return device, nil
 }
 
@@ -123,8 +131,8 @@ func finishDevice(values kind.Values, object api.Object) {
 		values["issued_at"] = values["created_at"]
 	}
 	if password := api.Text(object, "password"); values["store_in_state"] != true {
-		values["password"] = nil
+		values["password"], values["short_password"] = nil, nil
 	} else if password != "" {
-		values["password"] = password
+		values["password"], values["short_password"] = password, object["short_password"]
 	}
 }

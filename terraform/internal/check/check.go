@@ -44,8 +44,8 @@ var (
 	// KvKey is a new key of a bucket.
 	KvKey = Pattern{regexp.MustCompile(`^[-/_=A-Za-z0-9]+(\.[-/_=A-Za-z0-9]+)*$`), "Letters, digits, `-/_=` and `.` between them"}
 	// DeviceTopic is an MQTT topic filter in a device's permissions.
-	DeviceTopic = Pattern{regexp.MustCompile(`^(#|(\+|[^\s,/+#$][^\s,/+#]*)?(/(\+|[^\s,/+#]*))*(/#)?)$`),
-		"Levels joined by `/`, without spaces, commas or a leading `$`; `+` for one level, `#` at the end for the rest"}
+	DeviceTopic = Pattern{regexp.MustCompile(`^(#|(\+|[^\s,/+#$]([^,/+#]*[^\s,/+#])?|(\+|[^\s,/+#$][^,/+#]*)?(/(\+|[^,/+#]*))*/(\+|#|[^,/+#]*[^\s,/+#])?)?)$`),
+		"Levels joined by `/`, without commas, a leading `$` or spaces at either end; `+` for one level, `#` at the end for the rest"}
 	// Tag is a tag of a user.
 	Tag = Pattern{regexp.MustCompile(`^[^\s]{1,255}$`), "No spaces"}
 )

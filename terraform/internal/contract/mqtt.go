@@ -25,6 +25,6 @@ func (s *Server) mqtt(x *exchange) (int, map[string]any, bool) {
 	device["id"], device["account_id"], device["etag"] = user["id"], user["account_id"], `"v1"`
 	s.put("/v1/mqtt-devices/"+text(user["id"]), &record{collection: x.path, schema: "MqttDevice", body: device, version: 1})
 	result := s.doc.SynthObject(s.doc.Schema("MqttDeviceResult"))
-	result["device"], result["password"], result["code"] = device, s.secret(), nil
+	result["device"], result["password"], result["short_password"], result["code"] = device, s.secret(), s.secret(), nil
 	return 201, result, true
 }

@@ -345,7 +345,7 @@ func (s *Server) issue(x *exchange) (int, map[string]any) {
 	if key, given := x.body["issue_key"]; given {
 		for _, each := range s.objects {
 			if each.schema == "Issuance" && each.body["issue_key"] == key && each.body["user_id"] == x.params["user"] {
-				return 201, map[string]any{"issuance": each.body, "jwt": nil, "creds": nil, "code": "secret_already_delivered"}
+				return 201, map[string]any{"issuance": each.body, "jwt": nil, "creds": nil, "short_password": nil, "code": "secret_already_delivered"}
 			}
 		}
 	}
@@ -372,7 +372,11 @@ func (s *Server) issue(x *exchange) (int, map[string]any) {
 	}
 	issuance["user_public_key"] = public
 	s.put("/v1/issuances/"+issuance["id"].(string), &record{collection: "/v1/accounts/" + fmt.Sprint(user.body["account_id"]) + "/issuances", schema: "Issuance", body: issuance})
-	return 201, map[string]any{"issuance": issuance, "jwt": jwt, "creds": creds, "code": nil}
+	var short any
+	if !s.missing("/v1/mqtt-devices/" + x.params["user"]) {
+		short = s.secret()
+	}
+	return 201, map[string]any{"issuance": issuance, "jwt": jwt, "creds": creds, "short_password": short, "code": nil}
 }
 
 func (s *Server) revoke(x *exchange) (int, map[string]any, bool) {

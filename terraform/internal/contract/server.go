@@ -365,7 +365,7 @@ func (s *Server) answer(w http.ResponseWriter, r *http.Request, path string, raw
 // A repetition is answered without the secret of the first answer, and says so.
 func withoutSecret(answer map[string]any) map[string]any {
 	kept := answer
-	for _, field := range []string{"secret", "creds", "jwt", "password"} {
+	for _, field := range []string{"secret", "creds", "jwt", "password", "short_password"} {
 		if answer[field] != nil {
 			kept = merge(kept, map[string]any{field: nil, "code": "secret_already_delivered"})
 		}

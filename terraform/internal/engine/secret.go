@@ -67,7 +67,7 @@ func MakeDevice(ctx context.Context, env *Env, path string, body api.Object) (*a
 			return nil, err
 		}
 		device, err := env.Client.Get(ctx, "/v1/mqtt-devices/"+url.PathEscape(lost), nil)
-		return &api.Answer{Body: api.Object{"device": device, "password": issued.Body["jwt"]}}, err
+		return &api.Answer{Body: api.Object{"device": device, "password": issued.Body["jwt"], "short_password": issued.Body["short_password"]}}, err
 	})
 }
 

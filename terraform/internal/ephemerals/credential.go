@@ -32,6 +32,7 @@ type credentialModel struct {
 	RevokeOnClose types.Bool     `tfsdk:"revoke_on_close"`
 	Creds         types.String   `tfsdk:"creds"`
 	JWT           types.String   `tfsdk:"jwt"`
+	ShortPassword types.String   `tfsdk:"short_password"`
 	PublicKey     types.String   `tfsdk:"public_key"`
 	Issuance      types.String   `tfsdk:"issuance"`
 	ExpiresAt     types.String   `tfsdk:"expires_at"`
@@ -62,6 +63,7 @@ func (*credential) Schema(_ context.Context, _ ephemeral.SchemaRequest, resp *ep
 			"revoke_on_close": schema.BoolAttribute{Optional: true, MarkdownDescription: "Lease only: void the JWT when the run is over. Default true."},
 			"creds":           schema.StringAttribute{Computed: true, Sensitive: true, MarkdownDescription: "Whole text of the `.creds` file; null when the issue key was used before."},
 			"jwt":             schema.StringAttribute{Computed: true, Sensitive: true, MarkdownDescription: "The JWT; null when the issue key was used before."},
+			"short_password":  schema.StringAttribute{Computed: true, Sensitive: true, MarkdownDescription: "The short password, if the user is an MQTT device."},
 			"public_key":      schema.StringAttribute{Computed: true, MarkdownDescription: "Public key of the user nkey."},
 			"issuance":        schema.StringAttribute{Computed: true, MarkdownDescription: "Id of the issuance."},
 			"expires_at":      schema.StringAttribute{Computed: true, MarkdownDescription: "When it ends."},
@@ -113,6 +115,7 @@ func (c *credential) Open(ctx context.Context, req ephemeral.OpenRequest, resp *
 	issuance, _ := answer.Body["issuance"].(api.Object)
 	id := api.Text(issuance, "id")
 	model.Creds, model.JWT = orNull(answer.Body, "creds"), orNull(answer.Body, "jwt")
+	model.ShortPassword = orNull(answer.Body, "short_password")
 	model.PublicKey, model.ExpiresAt, model.Issuance = orNull(issuance, "user_public_key"), orNull(issuance, "expires_at"), types.StringValue(id)
 	if !detached && (model.RevokeOnClose.IsNull() || model.RevokeOnClose.ValueBool()) {
 		held, _ := json.Marshal(lease{Method: http.MethodPost, Path: "/v1/issuances/" + escaped(id) + "/actions/revoke"})

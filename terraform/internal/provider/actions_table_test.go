@@ -31,7 +31,7 @@ var expected = map[string]string{
 	"kv_entry.account": "replace", "kv_entry.bucket": "replace", "kv_entry.key": "replace",
 	"object_bucket.account": "error", "object_bucket.name": "error", "object_bucket.storage": "error",
 	"edge_site.account": "error", "edge_site.domain": "error", "edge_site.signing_key_group": "error",
-	"mqtt_device.account": "replace", "mqtt_device.name": "replace", "mqtt_device.publish": "replace", "mqtt_device.subscribe": "replace",
+	"mqtt_device.account": "replace", "mqtt_device.name": "replace",
 	"mqtt_settings.account":     "replace",
 	"snapshot_schedule.account": "replace", "snapshot_schedule.stream": "replace",
 	"export.account": "error", "export.type": "error",

@@ -31,6 +31,9 @@ resource "penstock_mqtt_settings" "s" {
 }`, accountBase, filter, stored, keeper, queue)
 	}
 	passwords := statecheck.CompareValue(compare.ValuesDiffer())
+	short := statecheck.CompareValue(compare.ValuesDiffer())
+	kept := statecheck.CompareValue(compare.ValuesSame())
+	shortPassword := tfjsonpath.New("short_password")
 	providertest.Run(t, resource.TestCase{Steps: []resource.TestStep{
 		{Config: config("a/#/b", true, "1", ""), ExpectError: regexp.MustCompile("does not fit")},
 		{
@@ -38,18 +41,21 @@ resource "penstock_mqtt_settings" "s" {
 			Config:    config("a/#", true, "1", `queue_discard = "new"`),
 			// The test server's rotated passwords, unlike its first ones, begin with eyJ.
 			Check:             resource.TestMatchResourceAttr(device, "password", regexp.MustCompile("^eyJ")),
-			ConfigStateChecks: []statecheck.StateCheck{passwords.AddStateValue(device, tfjsonpath.New("password"))},
+			ConfigStateChecks: []statecheck.StateCheck{passwords.AddStateValue(device, tfjsonpath.New("password")), short.AddStateValue(device, shortPassword)},
 		},
 		{ResourceName: settings, ImportState: true, ImportStateVerify: true},
 		{
 			Config:            config("a/#", true, "2", ""),
 			Check:             resource.TestCheckResourceAttr(settings, "queue_discard", "old"),
-			ConfigStateChecks: []statecheck.StateCheck{passwords.AddStateValue(device, tfjsonpath.New("password"))},
+			ConfigStateChecks: []statecheck.StateCheck{passwords.AddStateValue(device, tfjsonpath.New("password")), short.AddStateValue(device, shortPassword), kept.AddStateValue(device, shortPassword)},
 		},
 		{
-			Config: config("a/#", true, "2", `queue_max_bytes = "128MiB"`),
-			Check:  resource.TestCheckResourceAttr(settings, "queue_size_is_default", "false"),
+			Config: config("Living Room/+", true, "2", `queue_max_bytes = "128MiB"`),
+			Check: resource.ComposeTestCheckFunc(resource.TestCheckResourceAttr(settings, "queue_size_is_default", "false"),
+				resource.TestCheckResourceAttr(device, "publish.0", "Living Room/+")),
+			ConfigStateChecks: []statecheck.StateCheck{kept.AddStateValue(device, shortPassword)},
 		},
-		{Config: config("b/#", false, "2", ""), Check: resource.TestCheckNoResourceAttr(device, "password")},
+		{Config: config("b/#", false, "2", ""), Check: resource.ComposeTestCheckFunc(
+			resource.TestCheckNoResourceAttr(device, "password"), resource.TestCheckNoResourceAttr(device, "short_password"))},
 	}})
 }

@@ -7,6 +7,6 @@ resource "penstock_mqtt_device" "press" {
 }
 
 output "press_password" {
-  value     = penstock_mqtt_device.press.password
+  value     = penstock_mqtt_device.press.short_password
   sensitive = true
 }
