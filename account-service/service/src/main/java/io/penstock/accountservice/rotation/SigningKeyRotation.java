@@ -118,7 +118,7 @@ public class SigningKeyRotation {
         return true;
     }
 
-    /** Signs and pushes the next accounts that the nodes have not confirmed under the active key, then device records. */
+    /** Signs and pushes the next accounts, then device records, that are not confirmed under the active key. */
     public Slice signAfter(String after) {
         if (DeviceRecord.isKey(after)) {
             List<String> keys = recordsAfter(after);

@@ -112,7 +112,8 @@ public class DeviceRecords {
 
     /** The retry signs the record again, because after a restore the nodes may hold a later JWT. */
     public void failed(String key, String jwt, long retryAt) {
-        sql.update("update " + TABLE + " set jwt = null, due_at = ? where record_key = ? and jwt = ?", retryAt, key, jwt);
+        sql.update(
+                "update " + TABLE + " set jwt = null, due_at = ? where record_key = ? and jwt = ?", retryAt, key, jwt);
     }
 
     public List<String> unpushed(String accountId, String userId) {

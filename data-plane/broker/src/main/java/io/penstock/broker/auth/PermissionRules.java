@@ -25,7 +25,7 @@ final class PermissionRules {
                 responses(chosen.responses()));
     }
 
-    /** Applies the rules for MQTT devices if the scope, which may be null, takes its subjects from a device's topics. */
+    /** Applies the rules for MQTT devices if the scope, which may be null, reads a device's topics. */
     static Permissions inScope(Permissions permissions, SigningKey.Scope scope) {
         if (scope == null) {
             return permissions;

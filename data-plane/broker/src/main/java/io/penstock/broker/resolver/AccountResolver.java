@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Where account JWTs come from. Methods may block and are called from one thread, but any may fetch a device record. */
+/** Where account JWTs come from. Methods may block. One thread calls them, but any may fetch device records. */
 public interface AccountResolver extends AutoCloseable {
     /** The JWT of an account, or empty when there is none. */
     Optional<String> fetch(String account) throws IOException;
