@@ -50,6 +50,11 @@ final class TestingView implements Assignments {
     }
 
     @Override
+    public boolean clusterKnowsStoredTtls() {
+        return clusterUpToDate();
+    }
+
+    @Override
     public boolean clusterChecksStores() {
         return clusterUpToDate();
     }

@@ -34,6 +34,9 @@ public record VersionRange(int lowest, int highest) {
     /** From this version on, nodes know the stream of MQTT's dead letters and the count of those that did not fit. */
     public static final int MQTT_DEAD_LETTERS = 10;
 
+    /** From this version on, nodes know the record that gives stored messages their TTLs. */
+    public static final int STORED_TTLS = 10;
+
     /** What this release supports. */
     public static final VersionRange SUPPORTED = new VersionRange(FIRST, MQTT_DEAD_LETTERS);
 

@@ -84,6 +84,11 @@ public interface Assignments {
         return false;
     }
 
+    /** Whether the cluster version is 10 or later, so that stored messages can get their TTLs. */
+    default boolean clusterKnowsStoredTtls() {
+        return false;
+    }
+
     /** Whether the cluster version is 7 or later, so that every node knows MQTT sessions. */
     default boolean clusterKnowsMqtt() {
         return false;

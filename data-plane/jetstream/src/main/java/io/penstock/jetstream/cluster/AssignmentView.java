@@ -123,6 +123,11 @@ final class AssignmentView implements Assignments {
     }
 
     @Override
+    public boolean clusterKnowsStoredTtls() {
+        return state.clusterVersion() >= VersionRange.STORED_TTLS;
+    }
+
+    @Override
     public boolean clusterChecksStores() {
         return state.clusterVersion() >= VersionRange.STORE_CHECKS;
     }

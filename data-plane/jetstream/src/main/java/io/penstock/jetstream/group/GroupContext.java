@@ -89,6 +89,11 @@ public interface GroupContext {
         return !clustered() || assignments().clusterKnowsParts();
     }
 
+    /** Whether every node can give stored messages their TTLs. */
+    default boolean clusterKnowsStoredTtls() {
+        return !clustered() || assignments().clusterKnowsStoredTtls();
+    }
+
     /** Whether a stream has too much state to start a move. */
     default boolean tooLargeToMove(StreamMachine stream) {
         return StreamCopy.mustWait(
