@@ -176,4 +176,38 @@ class KeyedDeliveryTest {
         assertThat(other.answerAll("+ACK")).containsExactly("a2");
         assertThat(counts()).containsExactly(0L, 0L, 4L, 4L);
     }
+
+    @Test
+    void redeliversInOrderWhatWentOutBeforeKeysWereSwitchedOn() {
+        worker.put("");
+        publish("a1", "a2", "a3", "b1", "a4");
+        List<Message> early = worker.fetch(4);
+        worker.put(KEYED);
+
+        worker.answer("-NAK", early.get(2), early.get(0), early.get(3));
+        assertThat(worker.answerAll("+ACK")).as("while a worker has a2").containsExactly("b1");
+        assertThat(worker.status().at("/pending/0/state").asText()).isEqualTo("awaiting_key");
+        worker.answer("-NAK", early.get(1));
+
+        assertThat(worker.answerAll("-NAK")).containsExactly("a1");
+        assertThat(worker.answerAll("+ACK")).containsExactly("a1");
+        node.crash();
+        for (String next : List.of("a2", "a3", "a4")) {
+            assertThat(worker.answerAll("+ACK")).containsExactly(next);
+        }
+    }
+
+    @Test
+    void freesRedeliveriesThatWaitedForTheirKeyWhenTheTokenChanges() {
+        worker.put("");
+        publish("a1", "a2", "b1", "b2");
+        worker.answerAll("-NAK");
+        worker.put(KEYED.replace(" 2 ", "3"));
+        assertThat(worker.answerAll("+ACK")).containsExactly("a1");
+
+        worker.put(KEYED);
+        assertThat(payloads(worker.fetch(9))).containsExactlyInAnyOrder("a2", "b1");
+        worker.put("");
+        assertThat(payloads(worker.fetch(9))).containsExactly("b2");
+    }
 }

@@ -76,6 +76,7 @@ public final class ConsumerLeader {
         @Override
         public void run(Allowance allowance) {
             acks.dropPurged(allowance);
+            acks.updateDeadlines(allowance);
             KeyOrder order = acks.order();
             if (order != null) {
                 order.catchUp(allowance);
@@ -339,6 +340,11 @@ public final class ConsumerLeader {
         change.accept(deadLetters());
         progress.afterLogged(logged);
         wake();
+    }
+
+    /** See {@link ProgressWriter#track}. */
+    void trackProgress() {
+        progress.track();
     }
 
     /** Puts the progress so far into the log now. */

@@ -138,6 +138,9 @@ record Diagnosis(
         if (entry.held()) {
             return acks.order().isBlocked(entry.streamSequence()) ? "awaiting_key" : "awaiting_delivery";
         }
+        if (entry.queued() && acks.order() != null && !acks.order().mayRedeliver(entry.streamSequence())) {
+            return "awaiting_key";
+        }
         return entry.queued() || acks.isDelayed(entry) ? "awaiting_redelivery" : "in_flight";
     }
 }

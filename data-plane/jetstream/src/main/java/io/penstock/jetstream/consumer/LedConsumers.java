@@ -23,6 +23,8 @@ import io.penstock.protocol.jetstream.ConsumerStatus;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.PriorityPolicy;
 import io.penstock.protocol.jetstream.ReplayPolicy;
+import io.penstock.protocol.jetstream.RetentionPolicy;
+import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -112,6 +114,14 @@ public final class LedConsumers implements StreamEvents {
     /** Puts all progress into the log now. */
     public void logProgress() {
         active.forEach(ConsumerLeader::logProgress);
+    }
+
+    /** Lets the log know what was acknowledged before an update makes that decide which messages stay. */
+    public void beforeUpdate(StreamConfig next) {
+        if (next.retention() != machine.config().retention()) {
+            active.forEach(ConsumerLeader::trackProgress);
+            logProgress();
+        }
     }
 
     /** Removes the waiting pull requests that the next leader can serve. */
@@ -232,6 +242,13 @@ public final class LedConsumers implements StreamEvents {
     @Override
     public void purged() {
         active.forEach(ConsumerLeader::purged);
+    }
+
+    @Override
+    public void reconfigured() {
+        if (machine.config().retention() != RetentionPolicy.LIMITS) {
+            active.forEach(ConsumerLeader::trackProgress);
+        }
     }
 
     @Override

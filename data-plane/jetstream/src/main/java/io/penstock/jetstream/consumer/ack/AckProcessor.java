@@ -32,6 +32,7 @@ public final class AckProcessor {
     private final Supplier<AckCounts> countsOnDemand;
     private final RedeliveryQueue redeliveries = new RedeliveryQueue();
     private final AckDeadlines deadlines;
+    private final DeadlineUpdate update;
     private final CumulativeAcks cumulative;
 
     /** Null until something is counted. */
@@ -56,6 +57,7 @@ public final class AckProcessor {
         this.wake = wake;
         this.countsOnDemand = counts;
         this.deadlines = new AckDeadlines(context, progress, this::overdue);
+        this.update = new DeadlineUpdate(progress);
         this.cumulative = new CumulativeAcks(context, progress, messages -> {
             counts().acked(messages);
             if (times != null) {
@@ -73,6 +75,7 @@ public final class AckProcessor {
     public void reset() {
         redeliveries.clear();
         cumulative.drop();
+        update.reset();
         order = null;
         deferred = null;
         times = null;
@@ -80,7 +83,21 @@ public final class AckProcessor {
 
     /** The held messages are checked against the new filter before any of them goes out. */
     public void filterChanged() {
+        dropOrder();
+    }
+
+    private void dropOrder() {
         order = null;
+        redeliveries.unparkAll();
+    }
+
+    /** Follows an update of the consumer, as far as the allowance goes. A nak keeps its delay. */
+    public void updateDeadlines(Allowance allowance) {
+        update.advance(allowance, context.loop().steady(), (entry, nanos) -> {
+            if (!isDelayed(entry)) {
+                defer(entry, nanos, false);
+            }
+        });
     }
 
     /** The consumer stops here. */
@@ -92,10 +109,12 @@ public final class AckProcessor {
     /** The order of the held messages; null when the consumer has no key token and holds none. */
     public KeyOrder order() {
         int token = progress.features().keyToken();
-        if (token == 0 && pending().held() == 0) {
-            order = null;
-        } else if (order == null || order.keyToken() != token) {
-            order = new KeyOrder(context, progress);
+        boolean needed = token > 0 || pending().held() > 0;
+        if (order != null && (!needed || order.keyToken() != token)) {
+            dropOrder();
+        }
+        if (order == null && needed) {
+            order = new KeyOrder(context, progress, entry -> entry.queued() || isDelayed(entry), redeliveries::unpark);
         }
         return order;
     }
@@ -240,12 +259,20 @@ public final class AckProcessor {
             redeliveries.add(pending(), sequence);
             progress.due(sequence);
         }
+        returned(sequence);
+    }
+
+    /** No worker has this message any more. */
+    private void returned(long sequence) {
+        if (order != null) {
+            order.returned(sequence);
+        }
         wake.run();
     }
 
     private void inProgress(PendingSet.Entry entry) {
         if (!entry.queued()) {
-            defer(entry, progress.live().ackWait(entry.deliveries()), false);
+            defer(entry, update.waitOf(entry), false);
         }
     }
 
@@ -263,9 +290,7 @@ public final class AckProcessor {
     /** When a message was last delivered, by the steady clock. An earlier leader's in-progress acks count as deliveries. */
     public long deliveredAt(PendingSet.Entry entry) {
         int at = deferred == null ? LongTable.NONE : deferred.find(entry.streamSequence());
-        return at == LongTable.NONE
-                ? entry.deadline() - progress.live().ackWait(entry.deliveries())
-                : deferred.get(at, 1);
+        return at == LongTable.NONE ? entry.deadline() - update.waitOf(entry) : deferred.get(at, 1);
     }
 
     /** Whether a message waits for the delay of a nak that this leader got. */
@@ -308,6 +333,7 @@ public final class AckProcessor {
             times.remove(sequence);
         }
         forgetDeferred(sequence);
+        redeliveries.forget(sequence);
         if (order != null) {
             order.finished(sequence);
         }
@@ -325,7 +351,7 @@ public final class AckProcessor {
             giveUp(entry);
         } else {
             redeliveries.add(pending(), sequence);
-            wake.run();
+            returned(sequence);
         }
     }
 
@@ -344,18 +370,24 @@ public final class AckProcessor {
     }
 
     /**
-     * The next message to hand out again: pending, stored, and not delivered too often. Null when there is none or the
-     * allowance is used up.
+     * The next message to hand out again: pending, stored, not delivered too often, and the next of its key. Null when there
+     * is none or the allowance is used up.
      */
     public PendingSet.Entry nextRedelivery(Allowance allowance) {
+        KeyOrder keys = order();
         while (true) {
             PendingSet.Entry entry = redeliveries.peek(pending(), allowance);
-            if (entry == null) {
+            if (entry == null || (keys != null && !keys.catchUp(allowance))) {
                 return null;
             }
             boolean exhausted = progress.live().exhausts(entry.deliveries());
             if (!exhausted && progress.exists(entry.streamSequence())) {
-                return entry;
+                if (keys == null || keys.mayRedeliver(entry.streamSequence())) {
+                    return entry;
+                }
+                redeliveries.park(entry);
+                allowance.spend(1);
+                continue;
             }
             redeliveries.remove(pending(), entry);
             allowance.spend(ADVISORY_UNITS);
@@ -385,8 +417,10 @@ public final class AckProcessor {
 
     /** The entry that {@link #nextRedelivery} or {@link #nextHeld} answered went out. */
     public void delivered(PendingSet.Entry entry, long now) {
-        if (entry.held()) {
+        if (order != null) {
             order.delivered(entry.streamSequence());
+        }
+        if (entry.held()) {
             deadlines.watch(progress.deliverHeld(entry.streamSequence(), now));
             return;
         }

@@ -10,6 +10,8 @@ import io.penstock.jetstream.state.consumer.RedrivenMessage;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
@@ -22,7 +24,7 @@ public final class KeyOrder {
     public static final int MOST_HELD = 16_384;
 
     private static final int MESSAGE_BYTES = 72;
-    private static final int KEY_BYTES = 200;
+    private static final int KEY_BYTES = 270;
 
     /** What looking up a subject counts for in an {@link Allowance}. */
     private static final int LOOKUP_UNITS = 2;
@@ -31,6 +33,9 @@ public final class KeyOrder {
     private static final class Lane {
         private final String key;
         private final TreeSet<Long> held = new TreeSet<>();
+        /** Messages that wait for a redelivery. There are several only if they went out before the key token was set. */
+        private final TreeSet<Long> returned = new TreeSet<>();
+
         private int inFlight;
 
         Lane(String key) {
@@ -41,6 +46,8 @@ public final class KeyOrder {
     private final ConsumerContext context;
     private final ProgressWriter progress;
     private final ConsumerFeatures features;
+    private final Predicate<PendingSet.Entry> isReturned;
+    private final LongConsumer unblocked;
     private final Map<String, Lane> lanes = new HashMap<>();
     private final Long2ObjectHashMap<Lane> laneOf = new Long2ObjectHashMap<>();
 
@@ -55,7 +62,17 @@ public final class KeyOrder {
 
     private long keyBytes;
 
-    KeyOrder(ConsumerContext context, ProgressWriter progress) {
+    /**
+     * @param isReturned whether a message was naked or has timed out
+     * @param unblocked hears of such a message when it is the next of its key
+     */
+    KeyOrder(
+            ConsumerContext context,
+            ProgressWriter progress,
+            Predicate<PendingSet.Entry> isReturned,
+            LongConsumer unblocked) {
+        this.isReturned = isReturned;
+        this.unblocked = unblocked;
         this.context = context;
         this.progress = progress;
         this.features = progress.features();
@@ -80,6 +97,9 @@ public final class KeyOrder {
                 progress.exhaust(entry.streamSequence());
             } else if (!entry.dead()) {
                 add(entry.streamSequence(), subjectOf(entry.streamSequence()), entry.held());
+                if (isReturned.test(entry)) {
+                    returned(entry.streamSequence());
+                }
             }
             allowance.spend(LOOKUP_UNITS);
         }
@@ -141,12 +161,28 @@ public final class KeyOrder {
         return ready.isEmpty() ? 0 : ready.first();
     }
 
-    /** The message that {@link #nextReady} answered went out. */
+    /** A delivered message was naked or has timed out. */
+    void returned(long sequence) {
+        Lane lane = laneOf.get(sequence);
+        if (lane != null && lane.returned.add(sequence)) {
+            lane.inFlight--;
+            offer(lane);
+        }
+    }
+
+    /** Whether a returned message is the next of its key, and no worker has another one. */
+    public boolean mayRedeliver(long sequence) {
+        Lane lane = laneOf.get(sequence);
+        return lane == null || (lane.inFlight == 0 && lane.returned.lower(sequence) == null);
+    }
+
+    /** A held or returned message went out. */
     void delivered(long sequence) {
         ready.remove(sequence);
         Lane lane = laneOf.get(sequence);
         if (lane != null) {
             lane.held.remove(sequence);
+            lane.returned.remove(sequence);
             lane.inFlight++;
         }
     }
@@ -158,10 +194,10 @@ public final class KeyOrder {
         if (lane == null) {
             return;
         }
-        if (!lane.held.remove(sequence)) {
+        if (!lane.held.remove(sequence) && !lane.returned.remove(sequence)) {
             lane.inFlight--;
         }
-        if (lane.inFlight == 0 && lane.held.isEmpty()) {
+        if (lane.inFlight == 0 && lane.held.isEmpty() && lane.returned.isEmpty()) {
             lanes.remove(lane.key);
             keyBytes -= KEY_BYTES + lane.key.length();
         }
@@ -169,7 +205,9 @@ public final class KeyOrder {
     }
 
     private void offer(Lane lane) {
-        if (lane.inFlight == 0 && !lane.held.isEmpty()) {
+        if (lane.inFlight == 0 && !lane.returned.isEmpty()) {
+            unblocked.accept(lane.returned.first());
+        } else if (lane.inFlight == 0 && !lane.held.isEmpty()) {
             ready.add(lane.held.first());
         }
     }

@@ -5,6 +5,7 @@ import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.jetstream.state.consumer.ConsumerOps;
+import io.penstock.jetstream.state.consumer.ConsumerProgress;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.DeadLetterOps;
 import io.penstock.jetstream.state.consumer.PendingSet;
@@ -14,6 +15,7 @@ import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 
 /**
  * The leader's copy of a consumer's state, which runs ahead of the log. Each change of the copy is also written as one of
@@ -27,7 +29,7 @@ public final class ProgressWriter {
     private final ConsumerOps ops = new ConsumerOps();
 
     /** Whether the log keeps the progress; that of a consumer in memory is only here. */
-    private final boolean tracked;
+    private boolean tracked;
 
     private ConsumerState live;
 
@@ -50,6 +52,43 @@ public final class ProgressWriter {
         long logTime = Math.max(context.group().logTime(), committed.deliveredAt());
         live.pending().shiftDeadlines(context.loop().steady() - logTime);
         ops.clear();
+    }
+
+    /** Writes the progress that only this copy has, and all progress from now on. */
+    public void track() {
+        if (tracked) {
+            return;
+        }
+        tracked = true;
+        ConsumerState committed = context.machine().consumer(live.name());
+        ConsumerProgress logged = committed.progress();
+        ConsumerProgress present = live.progress();
+        // The log has unfinished messages only if it kept the progress at an earlier time.
+        unfinished(logged).filter(sequence -> !live.needs(sequence)).forEach(ops::ack);
+        long reached = committed.deliveredStream();
+        for (long sequence : unfinished(present).toArray()) {
+            if (sequence > reached) {
+                PendingSet.Entry entry = live.pending().get(sequence);
+                if (entry != null && entry.held()) {
+                    ops.hold(sequence - reached);
+                } else {
+                    ops.deliver(sequence - reached);
+                }
+                if (entry == null) {
+                    ops.exhaust(sequence);
+                }
+                reached = sequence;
+            }
+        }
+        ops.skip(live.deliveredStream() - reached);
+        written();
+    }
+
+    private static LongStream unfinished(ConsumerProgress progress) {
+        return LongStream.concat(
+                        progress.pending().stream().mapToLong(ConsumerProgress.Pending::sequence),
+                        progress.exhausted().stream().mapToLong(Long::longValue))
+                .sorted();
     }
 
     public ConsumerState live() {

@@ -104,6 +104,9 @@ public final class Delivery {
             pulls.policyChanged();
         }
 
+        if (push != null && before.rateLimitBps() != config().rateLimitBps()) {
+            push.rateChanged();
+        }
         if (push != null && !before.deliverSubject().equals(config().deliverSubject())) {
             push.stop();
             startPush();

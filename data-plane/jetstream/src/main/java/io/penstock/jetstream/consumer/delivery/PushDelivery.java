@@ -131,6 +131,11 @@ final class PushDelivery {
         return active && !(progress.live().config().flowControl() && onTheirWay > window);
     }
 
+    /** The wait that an earlier rate has caused is over. */
+    void rateChanged() {
+        rateFree = context.loop().steady();
+    }
+
     /** Nanoseconds until the rate allows another message, 0 when it does. */
     long rateWait(long now) {
         return rateFree > now ? rateFree - now : 0;

@@ -4,11 +4,13 @@ import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.DeliverPolicy;
+import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -53,6 +55,16 @@ public final class ConsumerRules {
     /** Whether a consumer listens on ack subjects. Under ack policy flow_control, the answers to flow control acknowledge. */
     public static boolean takesAcks(ConsumerConfig consumer) {
         return consumer.ackPolicy() == AckPolicy.EXPLICIT || consumer.ackPolicy() == AckPolicy.ALL;
+    }
+
+    /** How long a delivery may stay unanswered, nanoseconds; {@code deliveries} counts from 1. */
+    public static long ackWait(ConsumerConfig config, int deliveries) {
+        if (config.ackPolicy() == AckPolicy.FLOW_CONTROL) {
+            return GoTime.LONGEST_WAIT;
+        }
+        List<Long> backoff = config.backoff();
+        long wait = backoff.isEmpty() ? config.ackWait() : backoff.get(Math.min(deliveries, backoff.size()) - 1);
+        return Math.min(wait, GoTime.LONGEST_WAIT);
     }
 
     /** The API level that a server needs for this consumer. */

@@ -10,7 +10,6 @@ import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
-import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import java.util.ArrayList;
 import java.util.List;
@@ -129,13 +128,7 @@ public final class ConsumerState {
 
     /** How long a delivery may stay unanswered, nanoseconds; {@code deliveries} counts from 1. */
     public long ackWait(int deliveries) {
-        if (config.ackPolicy() == AckPolicy.FLOW_CONTROL) {
-            return GoTime.LONGEST_WAIT;
-        }
-
-        List<Long> backoff = config.backoff();
-        long wait = backoff.isEmpty() ? config.ackWait() : backoff.get(Math.min(deliveries, backoff.size()) - 1);
-        return Math.min(wait, GoTime.LONGEST_WAIT);
+        return ConsumerRules.ackWait(config, deliveries);
     }
 
     /** Whether a message that was delivered so often is not delivered again. */

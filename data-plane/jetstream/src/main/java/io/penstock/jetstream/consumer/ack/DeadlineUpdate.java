@@ -1,0 +1,65 @@
+package io.penstock.jetstream.consumer.ack;
+
+import io.penstock.jetstream.consumer.context.Allowance;
+import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
+import io.penstock.jetstream.state.consumer.PendingSet;
+import io.penstock.protocol.jetstream.ConsumerConfig;
+import java.util.function.ObjLongConsumer;
+
+/**
+ * Applies a consumer's new {@code ack_wait}, {@code backoff} or deliver subject to the messages in flight, a slice in each
+ * turn. The consumer delivers nothing meanwhile. Owned by the loop.
+ */
+final class DeadlineUpdate {
+    private final ProgressWriter progress;
+    /** The configuration that the deadlines from {@link #cursor} on follow. */
+    private ConsumerConfig before;
+    /** The configuration that the deadlines below it follow. */
+    private ConsumerConfig after;
+    /** 0 between passes. */
+    private long cursor;
+
+    DeadlineUpdate(ProgressWriter progress) {
+        this.progress = progress;
+        reset();
+    }
+
+    /** The deadlines follow the present configuration. */
+    void reset() {
+        after = progress.live().config();
+        before = after;
+        cursor = 0;
+    }
+
+    /** The wait that a pending message's deadline is based on. */
+    long waitOf(PendingSet.Entry entry) {
+        boolean updated = cursor == 0 || entry.streamSequence() < cursor;
+        return ConsumerRules.ackWait(updated ? after : before, entry.deliveries());
+    }
+
+    /** @param move gets a message in flight, and the nanoseconds from now to its new deadline */
+    void advance(Allowance allowance, long now, ObjLongConsumer<PendingSet.Entry> move) {
+        while (allowance.remains() && (cursor > 0 || begin())) {
+            PendingSet.Entry entry = progress.live().pending().from(cursor);
+            if (entry != null && entry.awaitsAck() && !entry.queued()) {
+                long left = entry.deadline() - waitOf(entry) - now + ConsumerRules.ackWait(after, entry.deliveries());
+                // The earlier deliver subject has no subscriber who could answer.
+                move.accept(entry, before.deliverSubject().equals(after.deliverSubject()) ? Math.max(0, left) : 0);
+            }
+            cursor = entry == null ? 0 : entry.streamSequence() + 1;
+            allowance.spend(1);
+        }
+    }
+
+    /** Begins a pass if the configuration has changed in a way that needs one. */
+    private boolean begin() {
+        before = after;
+        after = progress.live().config();
+        boolean changed = before.ackWait() != after.ackWait()
+                || !before.backoff().equals(after.backoff())
+                || !before.deliverSubject().equals(after.deliverSubject());
+        cursor = changed && ConsumerRules.takesAcks(after) ? 1 : 0;
+        return cursor > 0;
+    }
+}
