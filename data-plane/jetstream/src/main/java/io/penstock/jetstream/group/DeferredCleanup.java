@@ -5,7 +5,9 @@ import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.RetentionPolicy;
+import io.penstock.protocol.jetstream.StreamConfig;
 
 /**
  * Proposes the {@link RecordType#CLEANUP} records of one stream, one at a time: while a removal is unfinished, and when
@@ -45,6 +47,16 @@ public final class DeferredCleanup {
         } else {
             group.propose(type, stream.id(), body, waiter);
         }
+    }
+
+    /** @param version of the cluster's metadata; 0 on a node alone */
+    public static void proposeUpdate(
+            GroupContext group, StreamMachine stream, StreamConfig config, long version, Waiter waiter) {
+        ByteWriter body = new ByteWriter(512).block(JetStreamJson.write(config)).varint(version);
+        if (config.allowMsgTtl() && !stream.config().allowMsgTtl() && group.clusterKnowsStoredTtls()) {
+            body.bool(true);
+        }
+        propose(group, stream, RecordType.STREAM_UPDATE, body.toBytes(), waiter);
     }
 
     public void start() {

@@ -1,7 +1,9 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.index.ExpiryIndex;
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
@@ -9,7 +11,7 @@ import io.penstock.storage.StreamStore;
 import java.nio.charset.StandardCharsets;
 
 /** Removes messages at the end of their own lifetime or of the stream's {@code max_age}. */
-final class MessageExpiry {
+public final class MessageExpiry {
     /** Messages that a tick without a limit of its own removes at most. All releases share this number. */
     private static final int PER_TICK = 10_000;
 
@@ -17,6 +19,48 @@ final class MessageExpiry {
     private record Candidate(long sequence, long timestampNanos, StoredMessage loaded) {}
 
     private MessageExpiry() {}
+
+    /** For reading only. */
+    public static ExpiryIndex indexOf(StreamMachine stream) {
+        return stream.messages().expiry();
+    }
+
+    /** Enters a stored message into the index. A TTL that is not valid has no effect. */
+    static void note(StreamMessages stream, long sequence, long time, long ttlNanos) {
+        if (ttlNanos == PublishHeaders.TTL_NEVER) {
+            stream.expiry().addEndless(sequence);
+        } else if (ttlNanos > 0) {
+            long lifetime = ttlNanos;
+            if (stream.config().subjectDeleteMarkerTtl() > lifetime
+                    && stream.config().maxMsgsPerSubject() != 1) {
+                lifetime = Math.min(stream.config().subjectDeleteMarkerTtl(), GoTime.LONGEST_WAIT);
+            }
+            stream.expiry().add(sequence, time + lifetime);
+        } else {
+            return;
+        }
+        stream.touched();
+    }
+
+    /** Applies a {@link RecordType#STORED_TTLS}. A repeated record changes nothing. */
+    static void noteStored(StreamMessages stream, ByteReader in) {
+        ExpiryIndex expiry = stream.expiry();
+        long through = in.varint();
+        if (!expiry.isUnread(through)) {
+            return;
+        }
+        while (in.hasMore()) {
+            long sequence = in.varint();
+            long time = in.varint();
+            long ttlNanos = in.varint() - 1;
+            if (expiry.isUnread(sequence) && stream.store().nextSequence(SubjectFilter.ALL, sequence, sequence) != 0) {
+                note(stream, sequence, time, ttlNanos);
+            }
+        }
+        expiry.unread(through + 1, expiry.lastUnread());
+        stream.touched();
+        stream.events().expiryChanged();
+    }
 
     /** When the next message ends, nanoseconds since the epoch; {@link Long#MAX_VALUE} when none does. */
     static long nextExpiry(StreamMessages stream) {
@@ -36,7 +80,8 @@ final class MessageExpiry {
     }
 
     private static long oldestWithAge(StreamMessages stream, StreamState state) {
-        if (!stream.expiry().isEndless(state.firstSequence())) {
+        long first = state.firstSequence();
+        if (!stream.expiry().isEndless(first) && !stream.expiry().isUnread(first)) {
             return state.firstTimestampNanos();
         }
         Candidate message = nextWithAge(stream);
@@ -51,7 +96,8 @@ final class MessageExpiry {
             expiry.endlessBelow(sequence + 1);
             sequence = stream.store().nextSequence(SubjectFilter.ALL, sequence + 1);
         }
-        return sequence == 0 ? null : read(stream.store(), sequence);
+        // An unread message may turn out never to expire.
+        return sequence == 0 || expiry.isUnread(sequence) ? null : read(stream.store(), sequence);
     }
 
     /** Null when the message is not held. All replicas take the same branch, whichever segments they still have. */

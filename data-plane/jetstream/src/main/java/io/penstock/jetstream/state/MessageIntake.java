@@ -9,7 +9,6 @@ import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
-import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StreamStore;
@@ -52,7 +51,7 @@ final class MessageIntake {
             dedupe.add(headers.messageId, sequence, timestamp);
         }
         if (stream.config().allowMsgTtl()) {
-            noteLifetime(sequence, timestamp);
+            MessageExpiry.note(stream, sequence, timestamp, headers.ttlNanos);
         }
         return headers;
     }
@@ -309,7 +308,7 @@ final class MessageIntake {
         stream.append(sequence, time, subject, message);
         accepted(sequence, now, result);
         result.stored = true;
-        noteLifetime(sequence, now);
+        MessageExpiry.note(stream, sequence, now, headers.ttlNanos);
         stream.events().stored(sequence, subject);
         if (headers.rollup != null) {
             rollup(sequence, subject);
@@ -346,22 +345,6 @@ final class MessageIntake {
             dedupe.add(headers.messageId, sequence, now);
             stream.touched();
         }
-    }
-
-    private void noteLifetime(long sequence, long now) {
-        if (headers.ttlNanos == PublishHeaders.TTL_NEVER) {
-            stream.expiry().addEndless(sequence);
-        } else if (headers.ttlNanos > 0) {
-            long lifetime = headers.ttlNanos;
-            if (stream.config().subjectDeleteMarkerTtl() > lifetime
-                    && stream.config().maxMsgsPerSubject() != 1) {
-                lifetime = Math.min(stream.config().subjectDeleteMarkerTtl(), GoTime.LONGEST_WAIT);
-            }
-            stream.expiry().add(sequence, now + lifetime);
-        } else {
-            return;
-        }
-        stream.touched();
     }
 
     private void rollup(long sequence, String subject) {

@@ -18,6 +18,7 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.DamagedMessageException;
+import io.penstock.storage.StreamState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -104,6 +105,7 @@ public final class RecordApplier {
                 stream.messages().touched();
                 stream.listener().schemasChanged();
             }
+            case STORED_TTLS -> MessageExpiry.noteStored(stream.messages(), in);
             case CLEANUP -> stream.cleanUp(now);
             case IMPORT -> StreamCopy.takeMessages(stream, in);
             case IMPORT_PART -> StreamCopy.takePart(stream, StatePart.decode(in));
@@ -220,7 +222,12 @@ public final class RecordApplier {
     private static ApplyResult update(StreamMachine stream, ByteReader in) {
         StreamConfig config = JetStreamJson.readOwn(in.block(), StreamConfig.class);
         long version = in.hasMore() ? in.varint() : 0;
+        boolean readsTtls = in.hasMore() && in.bool();
         if (version == 0 || version > stream.version()) {
+            if (readsTtls && !stream.config().allowMsgTtl() && stream.store().bytes() > 0) {
+                StreamState state = stream.store().state();
+                stream.messages().expiry().unread(state.firstSequence(), state.lastSequence());
+            }
             stream.reconfigure(config);
             stream.place(stream.placement().assigned(stream.generation(), version));
         }

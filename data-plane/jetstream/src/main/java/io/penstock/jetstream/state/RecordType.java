@@ -13,7 +13,7 @@ package io.penstock.jetstream.state;
 public enum RecordType {
     /** Makes a stream; the id is that of the entry and position. Body: account, configuration. */
     STREAM_CREATE(1),
-    /** Replaces a stream's configuration. Body: configuration. */
+    /** Replaces a stream's configuration. Body: configuration; optionally its version, and whether to read stored TTLs. */
     STREAM_UPDATE(2),
     /** Removes a stream and everything in it. Body: account, folder and erasures of its archive, if it has one. */
     STREAM_DELETE(3),
@@ -74,6 +74,8 @@ public enum RecordType {
     SCHEDULED(31),
     /** Stores a message unless its producer sequence was stored before. Body: producer sequence, then as {@link #PUBLISH_V2}. */
     PUBLISH_ONCE(40),
+    /** Gives stored messages their TTLs. Needs cluster version 10. Body: last sequence read, (sequence, time, TTL + 1)*. */
+    STORED_TTLS(39),
     /** Changes the map of archived objects. Needs cluster version 5. Body: see {@code ArchiveRecord}. */
     ARCHIVE(41),
     /** Replaces the stream's schemas. Needs cluster version 6. Body: expected generation, generation, bundle. */

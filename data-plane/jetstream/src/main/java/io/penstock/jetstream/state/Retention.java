@@ -300,13 +300,9 @@ final class Retention {
         }
     }
 
-    /** Where the next slice goes on, for a checkpoint; nothing when none is due. */
-    byte[] encode() {
-        ByteWriter out = new ByteWriter(16);
-        if (unfinished()) {
-            out.varint(sweepFrom).bool(trimming).bool(trimAfter != null).latin(trimAfter == null ? "" : trimAfter);
-        }
-        return out.toBytes();
+    /** Where the next slice goes on, for a checkpoint. */
+    void encode(ByteWriter out) {
+        out.varint(sweepFrom).bool(trimming).bool(trimAfter != null).latin(trimAfter == null ? "" : trimAfter);
     }
 
     void decode(ByteReader in) {

@@ -2,6 +2,7 @@ package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.consumer.ConsumerTable;
 import io.penstock.jetstream.state.index.DedupeWindow;
+import io.penstock.jetstream.state.index.ExpiryIndex;
 import io.penstock.jetstream.state.schema.StoredSchemas;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -11,10 +12,10 @@ import java.util.function.Consumer;
  * What checkpoints and moves carry of a stream beside its messages and its configuration:
  *
  * <pre>
- *   consumers | last message id | duplicate window | ends of life | lost messages | unfinished removal
+ *   consumers | last message id | duplicate window | ends of life | lost messages | unfinished removal | unread TTLs
  * </pre>
  *
- * The last two are left out while they are empty, and releases that do not know them stop reading before them. Of a stream
+ * The last three are left out while they are empty, and releases that do not know them stop reading before them. Of a stream
  * whose messages are not kept, only the consumers are written.
  */
 record StateEncoding(
@@ -144,11 +145,18 @@ record StateEncoding(
         frozen = frozen.andThen(out -> out.text(lastMessageId))
                 .andThen(dedupe.freeze())
                 .andThen(messages.expiry().freeze());
-        byte[] removal = retention.encode();
-        if (messages.lost().count() == 0 && removal.length == 0) {
+        ByteWriter unfinished = new ByteWriter(16);
+        ExpiryIndex expiry = messages.expiry();
+        if (retention.unfinished() || expiry.firstUnread() > 0) {
+            retention.encode(unfinished);
+        }
+        if (expiry.firstUnread() > 0) {
+            unfinished.varint(expiry.firstUnread()).varint(expiry.lastUnread());
+        }
+        if (messages.lost().count() == 0 && unfinished.length() == 0) {
             return frozen;
         }
-        return frozen.andThen(messages.lost().freeze()).andThen(out -> out.raw(removal, 0, removal.length));
+        return frozen.andThen(messages.lost().freeze()).andThen(out -> out.raw(unfinished));
     }
 
     void decode(ByteReader in, boolean withMessages) {
@@ -159,6 +167,9 @@ record StateEncoding(
             messages.expiry().decode(in);
             messages.lost().decode(in);
             retention.decode(in);
+            if (in.hasMore()) {
+                messages.expiry().unread(in.varint(), in.varint());
+            }
         }
     }
 }

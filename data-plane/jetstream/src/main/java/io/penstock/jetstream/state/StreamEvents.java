@@ -34,6 +34,9 @@ public interface StreamEvents {
     /** The archived share of the stream may have changed. */
     default void archiveChanged() {}
 
+    /** Stored messages may expire earlier than was known. */
+    default void expiryChanged() {}
+
     /** The stream's schemas changed. */
     default void schemasChanged() {}
 

@@ -17,6 +17,29 @@ public final class ExpiryIndex {
     /** Every message below this sequence never ends. Only a hint for searches, so it is not stored. */
     private long endlessBelow = 1;
 
+    /** The messages that were stored before TTLs were allowed, and whose headers are yet to be read; 0 for none. */
+    private long firstUnread;
+
+    private long lastUnread;
+
+    public long firstUnread() {
+        return firstUnread;
+    }
+
+    public long lastUnread() {
+        return lastUnread;
+    }
+
+    /** Sets the range of unread messages, which may be empty. */
+    public void unread(long first, long last) {
+        firstUnread = first > last ? 0 : first;
+        lastUnread = first > last ? 0 : last;
+    }
+
+    public boolean isUnread(long sequence) {
+        return firstUnread <= sequence && sequence <= lastUnread;
+    }
+
     public long endlessBelow() {
         return endlessBelow;
     }
