@@ -5,6 +5,7 @@ import io.penstock.jetstream.mqtt.leader.MqttLeader;
 import io.penstock.jetstream.mqtt.retained.RetainedLeader;
 import io.penstock.jetstream.schedule.Scheduler;
 import io.penstock.jetstream.sourcing.SourceLinks;
+import io.penstock.jetstream.sourcing.TtlScan;
 import io.penstock.jetstream.stream.StreamFeature;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.mqtt.MqttStreams;
@@ -25,6 +26,7 @@ final class LeaderFeatures {
                     SourceLinks.class,
                     config -> config.mirror() != null || !config.sources().isEmpty(),
                     SourceLinks::new),
+            new StreamFeature.Kind(TtlScan.class, StreamConfig::allowMsgTtl, TtlScan::new),
             new StreamFeature.Kind(Scheduler.class, StreamConfig::allowMsgSchedules, Scheduler::new));
 
     private LeaderFeatures() {}

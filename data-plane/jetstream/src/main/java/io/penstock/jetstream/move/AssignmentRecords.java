@@ -134,11 +134,12 @@ final class AssignmentRecords {
     }
 
     void update(StreamMachine stream, StreamAssignment assignment) {
-        ByteWriter body = new ByteWriter(512)
-                .block(JetStreamJson.write(assignment.config()))
-                .varint(assignment.version());
-        DeferredCleanup.propose(
-                group, stream, RecordType.STREAM_UPDATE, body.toBytes(), result -> answer(assignment, result));
+        StreamLeader leader = StreamLeader.of(stream);
+        if (leader != null) {
+            leader.ledConsumers().beforeUpdate(assignment.config());
+        }
+        DeferredCleanup.proposeUpdate(
+                group, stream, assignment.config(), assignment.version(), result -> answer(assignment, result));
     }
 
     private void answer(StreamAssignment assignment, ApplyResult result) {

@@ -439,6 +439,12 @@ public final class StreamLeader implements StreamEvents {
     }
 
     @Override
+    public void expiryChanged() {
+        changed();
+        expiry.stored();
+    }
+
+    @Override
     public void schemasChanged() {
         publishes.schemasChanged();
     }
@@ -484,6 +490,7 @@ public final class StreamLeader implements StreamEvents {
     public void reconfigured() {
         changed();
         publishes.reconfigured();
+        consumers.reconfigured();
         listener.reconfigured(this);
         if (serving) {
             subscriptions.all(machine.config());

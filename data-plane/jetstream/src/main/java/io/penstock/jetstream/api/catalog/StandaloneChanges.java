@@ -126,12 +126,11 @@ final class StandaloneChanges {
     }
 
     private static void propose(StreamChange change, ApiCall call, StreamLeader stream, StreamConfig config) {
-        byte[] body = new ByteWriter(512).block(JetStreamJson.write(config)).toBytes();
-        DeferredCleanup.propose(
-                stream.group(), stream.machine(), RecordType.STREAM_UPDATE, body, outcome(change, call, () -> {
-                    Responder.ok(call, UPDATE, JetStreamJson.tree(Views.stream(stream, true, false, null, null)));
-                    call.account().advisories().stream("UPDATED", config.name(), "modify");
-                }));
+        stream.ledConsumers().beforeUpdate(config);
+        DeferredCleanup.proposeUpdate(stream.group(), stream.machine(), config, 0, outcome(change, call, () -> {
+            Responder.ok(call, UPDATE, JetStreamJson.tree(Views.stream(stream, true, false, null, null)));
+            call.account().advisories().stream("UPDATED", config.name(), "modify");
+        }));
     }
 
     void delete(ApiCall call, String name) {
