@@ -5,6 +5,8 @@ import { renderApp } from '../../testing/render-app';
 import { addSchemas } from '../../testing/responses/schemas';
 import { IDS } from '../../testing/seed';
 import { addDeadLetters } from '../../testing/troubled';
+import type { DeadLetter, DeadLetterConsumer } from '../api/types';
+import { redriveProblem } from './dead-letters';
 
 const A = `/accounts/${IDS.account}`;
 const BILLING = `${A}/dead-letters?stream=ORDERS&consumer=billing-worker`;
@@ -101,4 +103,12 @@ it('gives the same reason in the list and on the page, and unpins', async () => 
   await screen.findByText('Messages wait and no worker asks for them.');
   await user.click(screen.getByLabelText('Unpin ledger'));
   await screen.findByText('nobody');
+});
+
+it('lets a consumer redrive the dead letters of its earlier subject, but not those of another stream', () => {
+  const ids = { stream: 'S', consumer: 'c', dead_letter_stream: 'DEAD' };
+  const letter = { ...ids, dead_letter_subject: 'dead.old' } as DeadLetter;
+  const consumer = { ...ids, subject: 'dead.new' } as DeadLetterConsumer;
+  expect(redriveProblem([letter], [consumer])).toBeNull();
+  expect(redriveProblem([letter], [{ ...consumer, dead_letter_stream: 'OTHER' }])).toContain('in DEAD');
 });

@@ -94,8 +94,8 @@ export function redriveProblem(letters: readonly DeadLetter[], consumers: readon
   const byId = new Map(consumers.map((row) => [consumerId(row), row]));
   for (const letter of letters) {
     const row = byId.get(consumerId(letter));
-    if (row?.subject !== letter.dead_letter_subject || row.dead_letter_stream !== letter.dead_letter_stream) {
-      return `A redrive needs consumer ${letter.consumer} on ${letter.stream}, with dead letters on ${letter.dead_letter_subject}.`;
+    if (row?.dead_letter_stream !== letter.dead_letter_stream) {
+      return `A redrive needs consumer ${letter.consumer} on ${letter.stream}, with its dead letters in ${letter.dead_letter_stream}.`;
     }
     if (isRunning(row.status?.redrive)) return `A redrive of ${row.consumer} is running.`;
   }

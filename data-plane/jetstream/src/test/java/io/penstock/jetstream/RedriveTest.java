@@ -226,4 +226,31 @@ class RedriveTest {
         assertThat(worker.status().get("pending").findValuesAsText("stream_seq"))
                 .containsExactly("6");
     }
+
+    @Test
+    void findsTheDeadLettersOfAnEarlierSubject() {
+        fail("workqueue", 2);
+        worker.put(deadLetters("dead.other"));
+
+        assertThat(redrive("{\"all\":true}").get("matched").asInt()).isEqualTo(2);
+        assertThat(worker.answerAll("+ACK")).containsExactly("m1", "m2");
+    }
+
+    @Test
+    void keepsTheTimeOfFirstStorageOverRedrives() {
+        fail("workqueue", 1);
+        String first = worker.stored("DEAD").getFirst().header("Penstock-Dead-Time");
+
+        for (int round = 0; round < 2; round++) {
+            redrive("{\"all\":true}");
+            node.checkpoint();
+            node.crash();
+            assertThat(worker.answerAll("+TERM")).containsExactly("m1");
+            node.loop.advance(SECOND);
+            assertThat(worker.stored("DEAD").getFirst().header("Penstock-Dead-Time"))
+                    .isEqualTo(first);
+        }
+        redrive("{\"all\":true,\"subject\":\"orders.again\"}");
+        assertThat(worker.stored("ORDERS").getFirst().headers()).doesNotContain("Penstock-Dead");
+    }
 }

@@ -24,8 +24,10 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.DeadLetterState;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
@@ -36,6 +38,7 @@ import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
+import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -53,6 +56,9 @@ public final class ConsumerChanges {
 
     /** Beyond so many of an account at a time, a check for loops leaves other consumers out. */
     private static final int MOST_LOOP_CHECKS = 256;
+
+    /** With more waiting dead letters, a change of filters is refused without a look at their subjects. */
+    private static final int MOST_CHECKED_LETTERS = 1_000;
 
     private final JetStreamOptions options;
     private final ComingHaAssets coming = new ComingHaAssets();
@@ -339,7 +345,27 @@ public final class ConsumerChanges {
         if (!target.equals(next.deliverSubject()) && stream.account().hasInterest(Subjects.fromUtf8(target))) {
             throw JsError.CONSUMER_NAME_EXIST.raise();
         }
+        checkDeadLettersStay(stream, name, next);
         return true;
+    }
+
+    /** An interest stream removes the messages that no filter matches, also those that wait to become dead letters. */
+    private static void checkDeadLettersStay(StreamLeader stream, String name, ConsumerConfig next) {
+        ConsumerLeader consumer = stream.consumer(name);
+        DeadLetterState letters = consumer == null ? null : consumer.live().deadLetters();
+        SubjectFilter filter = ConsumerState.filterOf(next);
+        if (letters == null
+                || stream.machine().config().retention() != RetentionPolicy.INTEREST
+                || filter.patterns().equals(consumer.live().filter().patterns())) {
+            return;
+        }
+        if (letters.waiting().size() > MOST_CHECKED_LETTERS
+                || letters.waiting().stream()
+                        .map(letter -> stream.machine().store().subjectOf(letter.sequence()))
+                        .anyMatch(subject -> subject != null && !filter.matches(subject))) {
+            throw JsError.CONSUMER_CREATE.raise(
+                    "the new filter would remove waiting dead letters; change it once they are stored");
+        }
     }
 
     private static String freeName(StreamLeader stream, Random random) {

@@ -120,8 +120,8 @@ public final class RedriveRequests {
             checkIdle(consumer);
         }
         List<Long> sequences = request.all() ? List.of() : List.copyOf(new TreeSet<>(request.sequences()));
-        String filter = source.subjectTransform() == null ? subject : ">";
-        return new Selection(source.name(), "", filter, request.all() ? 0 : sequences.getLast(), sequences);
+        // The consumer may have had another subject of this stream before.
+        return new Selection(source.name(), "", ">", request.all() ? 0 : sequences.getLast(), sequences);
     }
 
     private static void checkIdle(ConsumerState consumer) {

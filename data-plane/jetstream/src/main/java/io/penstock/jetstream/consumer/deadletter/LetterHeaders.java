@@ -7,6 +7,7 @@ import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.storage.StoredMessage;
 import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
 import java.util.List;
 import java.util.regex.Pattern;
 
@@ -57,7 +58,7 @@ public final class LetterHeaders {
         line(out, SUBJECT, message.subject());
         line(out, SEQUENCE, message.sequence());
         line(out, PREFIX + "Deliveries", deliveries);
-        line(out, PREFIX + "Time", GoTime.format(message.timestampNanos()));
+        line(out, RedrivenMessage.FIRST_STORED, GoTime.format(message.timestampNanos()));
         if (!letter.detail().isEmpty()) {
             line(out, PREFIX + "Detail", Subjects.fromUtf8(letter.detail()));
         }
@@ -86,7 +87,24 @@ public final class LetterHeaders {
         }
         StringBuilder out = kept(headers);
         line(out, REDRIVEN, Subjects.fromUtf8(storedIn) + " " + letter.sequence());
+        line(out, RedrivenMessage.FIRST_STORED, GoTime.format(firstStored(headers, letter.timestampNanos())));
         return new RedrivenMessage(letter.sequence(), sequence, subject, end(out), letter.payload());
+    }
+
+    /** A redriven message with the time at which it was first stored. */
+    static StoredMessage asFirstStored(RedrivenMessage redriven) {
+        StoredMessage shown = redriven.stored();
+        long time = firstStored(redriven.headers(), shown.timestampNanos());
+        return new StoredMessage(shown.sequence(), time, shown.subject(), shown.headers(), shown.payload());
+    }
+
+    private static long firstStored(byte[] headers, long otherwise) {
+        String value = Headers.value(headers, RedrivenMessage.FIRST_STORED);
+        try {
+            return value == null ? otherwise : GoTime.nanos(GoTime.parse(value));
+        } catch (DateTimeException e) {
+            return otherwise;
+        }
     }
 
     /** 0 when the header is missing or is no number. */

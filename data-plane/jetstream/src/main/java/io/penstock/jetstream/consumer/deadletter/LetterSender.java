@@ -155,7 +155,8 @@ final class LetterSender {
     /** Null when the message can not become a dead letter. */
     private LetterRequest.Message messageOf(DeadLetter letter, RedrivenMessage redriven) {
         ConsumerState live = progress.live();
-        StoredMessage message = redriven == null ? context.store().load(letter.sequence()) : redriven.stored();
+        StoredMessage message =
+                redriven == null ? context.store().load(letter.sequence()) : LetterHeaders.asFirstStored(redriven);
         int deliveries = live.pending().get(letter.sequence()).deliveries();
         byte[] headers = LetterHeaders.ofDeadLetter(message, context.streamName(), live.name(), letter, deliveries);
         if (headers == null && redriven != null) {

@@ -152,7 +152,8 @@ final class RedriveRun {
                 return;
             }
             List<LetterRequest.Message> batch = page.letters().stream()
-                    .map(letter -> new LetterRequest.Message(letter.key(), letter.headers(), letter.payload()))
+                    .map(letter -> new LetterRequest.Message(
+                            letter.key(), letter.stored().headers(), letter.payload()))
                     .toList();
             steps.ask(target.name(), new LetterRequest.Store(redrive().producer(), subject, batch), reply -> {
                 if (reply.stored() > 0) {
