@@ -224,12 +224,7 @@ class SourceProtocolTest {
 
     @Test
     void waitsMinutesOnASlowLinkButNotOnOneThatIsDown() {
-        for (int session = 0; session < 8; session++) {
-            for (int tick = 0; tick < 1_000 && api.messages.isEmpty(); tick++) {
-                node.loop.advance(SECOND / 4);
-            }
-            accept(api.take());
-        }
+        accept(api.take());
         node.loop.advance(170 * SECOND);
         deliver(1, 1);
         assertThat(Stored.payloads(node.stream("T"))).containsExactly("1");
@@ -238,5 +233,22 @@ class SourceProtocolTest {
         TestingNode.Inbox back = node.inbox("far.API.>");
         node.loop.advance(SECOND);
         assertThat(back.messages).hasSize(1);
+    }
+
+    @Test
+    void keepsASilentConsumerUntilAnAnswerOvertakesIt() {
+        accept(api.take());
+        for (int i = 1; i <= 3; i++) {
+            node.loop.advance(5 * SECOND / 2);
+            deliver(i, i);
+            Message probe = api.take();
+            assertThat(probe.payload()).isEqualTo(json("{'stream_name':'','config':{}}"));
+            answer(probe, "{'error':{'code':400,'err_code':10056}}");
+        }
+        assertThat(Stored.payloads(node.stream("T"))).containsExactly("1", "2", "3");
+
+        node.loop.advance(2 * SECOND);
+        answer(api.take(), "{'error':{'code':400,'err_code':10056}}");
+        assertThat(nextStart()).isEqualTo(4);
     }
 }

@@ -263,6 +263,28 @@ class LeafJetStreamWireTest {
         assertThat(hubNode.log() + edgeNode.log()).doesNotContain("Leafnode connection closed");
     }
 
+    /** Each message waits 2 to 3 s for the rate limit, which is longer than a mirror waits for a heartbeat. */
+    @Test
+    void largeMessagesCrossARateLimitedLinkOnce() throws Exception {
+        String limited = withDomain("hub").replace("A {", "A { rate_limits { bytes: 100000 },");
+        Connection hub = sites.connect(sites.start(OURS, "hub", limited + listener()), "a");
+        TestingNode edgeNode = sites.start(REFERENCE, "edge", withDomain("edge") + remote("a", port, "account: A"));
+        Connection edge = sites.connect(edgeNode, "a");
+        request(edge, "$JS.API.STREAM.CREATE.BIG", "{'name':'BIG'}");
+        for (int i = 0; i < 2; i++) {
+            edge.jetStream().publish("BIG", new byte[300_000]);
+        }
+        settle(hub, edge);
+
+        request(
+                hub,
+                "$JS.API.STREAM.CREATE.M",
+                "{'name':'M','mirror':{'name':'BIG','external':{'api':'$JS.edge.API'}}}");
+
+        await("the backlog", () -> stored(hub, "M") == 2);
+        assertThat(edgeNode.json("leafz").at("/leafs/0/out_bytes").asLong()).isBetween(600_000L, 700_000L);
+    }
+
     /** LEA-05, with an account that has no JetStream of its own, and the refusal of an extension. */
     @Test
     void reachesADomainAgainAfterRestartsAndRefusesToExtendOne() throws Exception {

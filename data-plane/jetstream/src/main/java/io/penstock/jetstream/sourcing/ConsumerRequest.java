@@ -132,6 +132,17 @@ final class ConsumerRequest {
         return new Message(subject("CREATE", rest), headers, JetStreamJson.write(request));
     }
 
+    /** A request that every origin refuses. It has the subject of {@link #create}, so it needs no further permission. */
+    Message probe() {
+        ObjectNode body = JetStreamJson.object();
+        if (config.consumer() == null) {
+            body.put("stream_name", "").putObject("config");
+        } else {
+            body.put("seq", -1);
+        }
+        return new Message(requestSubject, Headers.NONE, JetStreamJson.write(body));
+    }
+
     private ObjectNode consumerConfig(ObjectNode wanted, Start start, String token) {
         if (start.time != null) {
             wanted.put("deliver_policy", "by_start_time").put("opt_start_time", GoTime.format(start.time));

@@ -66,6 +66,9 @@ final class SourceLink {
     private Session session;
 
     private InternalSubscription subscription;
+    /** Null unless an external origin is silent. */
+    private SilenceProbe probe;
+
     private Stall originStall;
 
     /** Whether nobody listened on an external origin's API when the last request failed. */
@@ -131,7 +134,9 @@ final class SourceLink {
     }
 
     private void watch() {
-        if (!listen() && ++silentTicks >= silenceLimit) {
+        // Read first: what the origin sent before its answer has arrived by then.
+        boolean answered = probe != null && probe.answered();
+        if (!listen() && ++silentTicks >= silenceLimit && !mayBeSlow(answered)) {
             if (heardTicks == 0) {
                 // On a slow link the first message may take longer, and each new session would begin with it again.
                 silenceLimit = bounded(silenceLimit * 2);
@@ -158,6 +163,31 @@ final class SourceLink {
         }
     }
 
+    /** Whether to go on waiting for a silent origin. A new consumer would send everything again that is on its way. */
+    private boolean mayBeSlow(boolean answered) {
+        if (source.config().external() == null || answered || silentTicks >= MAX_EXTERNAL_SILENT_TICKS) {
+            return false;
+        }
+        int unanswered = silentTicks - silenceLimit;
+        if (probe == null) {
+            probe = new SilenceProbe(stream, requests.probe());
+        }
+        if (unanswered % SILENT_TICKS == 0) {
+            probe.send();
+        }
+        if (unanswered == 2 * SILENT_TICKS) {
+            originStall = new Stall(Stall.Reason.ORIGIN_UNREACHABLE, requests.failure("the origin does not answer"));
+        }
+        return true;
+    }
+
+    private void endProbe() {
+        if (probe != null) {
+            probe.close();
+            probe = null;
+        }
+    }
+
     private int bounded(int ticks) {
         return Math.min(ticks, source.config().external() == null ? MAX_SILENT_TICKS : MAX_EXTERNAL_SILENT_TICKS);
     }
@@ -167,6 +197,7 @@ final class SourceLink {
         if (session == null || !session.takeHeard()) {
             return false;
         }
+        endProbe();
         heardAt = loop.steady();
         silentTicks = 0;
         heardTicks = Math.max(1, heardTicks);
@@ -214,6 +245,7 @@ final class SourceLink {
     /** Ends the session, and keeps what it has received. */
     private void disconnect() {
         listen();
+        endProbe();
         subscription.close();
         if (stream.group().leading()) {
             handshake.discard(session.consumer());
