@@ -7,6 +7,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.nats.client.Message;
 import io.nats.client.impl.Headers;
 import io.penstock.movein.link.Link;
 import io.penstock.movein.plan.StreamConfigs;
@@ -309,5 +310,60 @@ class SameDataWireTest {
 
         assertThat(last(account.target)).isEqualTo(25);
         assertThat(account.target.messageFrom("S", ">", 1)).isEqualTo(account.origin.messageFrom("S", ">", 1));
+    }
+
+    @Test
+    void expiresCopiedMessagesWhenTheOriginAllowedTtlsAfterTheCopyBegan() {
+        account.create("S", "");
+        account.publish("S.a");
+        account.move("--mirror-only");
+        account.edit("S", "'allow_msg_ttl':true");
+        account.publish("S.a", new Headers().put("Nats-TTL", "3s"));
+        awaitSequence(account.target, 2);
+
+        account.move();
+
+        await().atMost(PATIENCE).untilAsserted(() -> assertBothHold(1L));
+    }
+
+    @Test
+    void leavesTheConsumerOfASourceThatStaysBehind() {
+        account.create("S", ",'retention':'interest'");
+        account.declare("S", "c", "");
+        account.api(
+                "STREAM.CREATE.ALL", "'name':'ALL','sources':[{'name':'S'}],'max_msgs':1,'discard':'new'");
+        await().atMost(PATIENCE).until(() -> account.origin.consumers("S").size() == 2);
+        account.publish("S.a", "S.a", "S.a");
+        account.ack(fetch(account.origin, "S", "c", 1).get(1L));
+
+        assertThat(account.move("--skip=ALL", "--dry-run"))
+                .contains("S: ALL copies it from the origin", "stays at the origin", "keeps no messages for it");
+        account.move("--skip=ALL");
+
+        assertThat(account.target.consumers("S"))
+                .extracting(consumer -> consumer.get("name").asText())
+                .containsExactly("c");
+        fetch(account.target, "S", "c", 9).values().forEach(Message::ack);
+        await().atMost(PATIENCE).until(() -> stored(account.target, "S").isEmpty());
+    }
+
+    @Test
+    void pausesAWorkerWithoutADurableNameAndOneThatIsCreatedDuringTheCutOver() {
+        account.create("S", ",'retention':'workqueue'");
+        account.api(
+                "CONSUMER.CREATE.S.named",
+                "'stream_name':'S','config':{'name':'named','ack_policy':'explicit','filter_subject':'S.a',"
+                        + "'inactive_threshold':3600000000000}");
+        account.publish("S.a", "S.b");
+
+        TestingCommand run =
+                account.runWith("S: writes stopped", () -> account.declare("S", "late", ",'filter_subject':'S.b'"));
+
+        assertThat(run.exit()).as(run.output()).isZero();
+        assertThat(account.origin.consumers("S"))
+                .hasSize(2)
+                .allMatch(consumer -> consumer.path("paused").asBoolean());
+        assertThat(fetch(account.target, "S", "named", 1)).containsOnlyKeys(1L);
+        assertThat(fetch(account.target, "S", "late", 1)).containsOnlyKeys(2L);
     }
 }

@@ -47,7 +47,7 @@ final class HandOver {
         this.move = move;
         this.name = move.name();
         this.mirror = mirror;
-        this.origin = new OriginStream(setting.origin(), name);
+        this.origin = new OriginStream(setting.origin(), name, move.isQueue());
         this.consumers = new TargetConsumers(target, name, setting.say());
     }
 
@@ -105,6 +105,10 @@ final class HandOver {
 
     /** Makes the target's copy equal to the origin, or fails. The copy takes no writes yet. */
     void completeCopy() {
+        if (setting.pausesConsumers()) {
+            // An application may have created a consumer since the others were paused.
+            origin.pauseConsumers(Duration.ZERO, false);
+        }
         if (mirror != null) {
             mirror.complete();
         } else {
@@ -113,6 +117,8 @@ final class HandOver {
         List<JsonNode> atOrigin = origin.consumers();
         if (mirror != null) {
             consumers.place(atOrigin);
+        } else {
+            consumers.deleteUnmoved(move.isQueue());
         }
         consumers.compare(atOrigin);
         say("the copy has the origin's messages");

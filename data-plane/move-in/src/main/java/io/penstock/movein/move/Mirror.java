@@ -76,7 +76,8 @@ public final class Mirror {
         JsonNode copy = target.stream(name);
         if (!Marks.isCopyOf(copy, move.origin())
                 || !StreamConfigs.isStandby(copy)
-                || target.consumers(name).stream().anyMatch(one -> ConsumerMove.moves(one) && !Marks.isHeld(one))) {
+                || target.consumers(name).stream()
+                        .anyMatch(one -> ConsumerMove.moves(one, false) && !Marks.isHeld(one))) {
             throw new MoveException(reason + ". The copy is in use; delete it at the target and run the command again");
         }
         say.accept(reason + "; copying the stream again");

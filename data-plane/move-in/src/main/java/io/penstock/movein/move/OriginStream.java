@@ -22,10 +22,12 @@ final class OriginStream {
 
     private final Server origin;
     private final String name;
+    private final boolean queue;
 
-    OriginStream(Server origin, String name) {
+    OriginStream(Server origin, String name, boolean queue) {
         this.origin = origin;
         this.name = name;
+        this.queue = queue;
     }
 
     JsonNode info() {
@@ -33,7 +35,9 @@ final class OriginStream {
     }
 
     List<JsonNode> consumers() {
-        return origin.consumers(name).stream().filter(ConsumerMove::moves).toList();
+        return origin.consumers(name).stream()
+                .filter(consumer -> ConsumerMove.moves(consumer, queue))
+                .toList();
     }
 
     /**

@@ -78,6 +78,26 @@ final class TargetConsumers {
         }
     }
 
+    /** Deletes the consumers of a restored backup that do not move. An interest stream would keep messages for them. */
+    void deleteUnmoved(boolean queue) {
+        byName(target.consumers(stream)).forEach((name, there) -> {
+            if (!ConsumerMove.moves(there, queue)) {
+                unlessGone(() -> request("DELETE", name, null));
+            }
+        });
+    }
+
+    /** A consumer's inactive threshold may pass at any time. */
+    private static void unlessGone(Runnable request) {
+        try {
+            request.run();
+        } catch (RefusedException e) {
+            if (!e.is(JsError.CONSUMER_NOT_FOUND)) {
+                throw e;
+            }
+        }
+    }
+
     private void create(String name, ObjectNode config, boolean exists) {
         if (exists) {
             request("DELETE", name, null);
@@ -170,9 +190,9 @@ final class TargetConsumers {
 
     /** @param until null to resume the consumer */
     static void pause(Server server, JsonNode consumer, String until) {
-        server.api(
+        unlessGone(() -> server.api(
                 "CONSUMER.PAUSE." + consumer.path("stream_name").asText() + "."
                         + consumer.path("name").asText(),
-                until == null ? null : Server.object().put("pause_until", until));
+                until == null ? null : Server.object().put("pause_until", until)));
     }
 }

@@ -15,9 +15,14 @@ import java.util.function.LongSupplier;
 public record ConsumerMove(ObjectNode config, long resetTo) {
     private static final List<String> RESETTABLE = List.of("all", "by_start_sequence", "by_start_time");
 
-    /** Whether a consumer moves with its stream. Clients and mirrors make the others anew. */
-    public static boolean moves(JsonNode consumer) {
-        return consumer.path("config").hasNonNull("durable_name") && !feedsCopy(consumer);
+    /**
+     * Whether a consumer moves with its stream. Clients and mirrors make the others anew.
+     *
+     * @param queue whether acknowledgements remove the stream's messages. Its workers move also without a durable name
+     */
+    public static boolean moves(JsonNode consumer, boolean queue) {
+        boolean worker = queue && !consumer.at("/config/ack_policy").asText().equals("none");
+        return (worker || consumer.path("config").hasNonNull("durable_name")) && !feedsCopy(consumer);
     }
 
     static boolean feedsCopy(JsonNode consumer) {

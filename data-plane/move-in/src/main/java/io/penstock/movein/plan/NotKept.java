@@ -50,7 +50,9 @@ public final class NotKept {
 
     private void addConsumer(StreamMove move, JsonNode consumer) {
         String name = move.name() + " > " + consumer.path("name").asText();
-        if (!consumer.path("config").hasNonNull("durable_name")) {
+        if (ConsumerMove.feedsCopy(consumer)) {
+            add(name, "the consumer of a mirror or source. The target keeps no messages for it.");
+        } else if (!ConsumerMove.moves(consumer, move.isQueue())) {
             add(name, "consumers without a durable name. Their clients have to create them at the target.");
         } else if (consumer.at("/config/deliver_policy").asText().equals("last_per_subject")) {
             add(

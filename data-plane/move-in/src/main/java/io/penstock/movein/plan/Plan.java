@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The streams to move, in order. Those whose writes an earlier run has stopped come first.
@@ -35,7 +36,7 @@ public record Plan(List<StreamMove> moves, List<String> obstacles, List<String> 
                         info,
                         there.getOrDefault(StreamConfigs.name(info), MissingNode.getInstance()),
                         consumersOf(origin, StreamConfigs.name(info)).stream()
-                                .filter(ConsumerMove::moves)
+                                .filter(one -> ConsumerMove.moves(one, StreamConfigs.isQueue(info)))
                                 .toList(),
                         choice.replicas > 0
                                 ? choice.replicas
@@ -63,6 +64,7 @@ public record Plan(List<StreamMove> moves, List<String> obstacles, List<String> 
             if (move.awaitsCutOver()) {
                 plan.checkSettings(move, origin, target);
                 plan.checkConsumers(move, origin);
+                plan.checkCopies(move, origin, target);
             }
         }
         List<String> shortages = AccountRoom.shortages(plan.moves, target, 1);
@@ -204,12 +206,27 @@ public record Plan(List<StreamMove> moves, List<String> obstacles, List<String> 
         }
     }
 
+    /** The streams that copy this one from the origin. The origin does not list the consumers of all of them. */
+    private void checkCopies(StreamMove move, Side origin, Side target) {
+        Stream.concat(
+                        origin.streams().stream().filter(other -> StreamConfigs.copies(other, move.name(), false)),
+                        target.streams().stream()
+                                .filter(other -> StreamConfigs.copies(other, move.name(), true))
+                                .filter(other -> !Marks.isCopyOf(other, move.origin())))
+                .forEach(other -> notes.add(
+                        "%s: %s copies it from the origin, and gets no new messages after the cut-over."
+                                .formatted(move.name(), StreamConfigs.name(other))));
+    }
+
     private void checkConsumers(StreamMove move, Side origin) {
         for (JsonNode consumer : consumersOf(origin, move.name())) {
             String name = move.name() + " > " + consumer.path("name").asText();
             if (ConsumerMove.feedsCopy(consumer)) {
-                notes.add(name + ": it feeds a mirror or source, which gets no messages after the cut-over.");
-            } else if (ConsumerMove.moves(consumer)
+                notes.add(name + ": it feeds a mirror or source, and stays at the origin.");
+            } else if (ConsumerMove.moves(consumer, move.isQueue()) && !ConsumerMove.moves(consumer, false)) {
+                notes.add(name + ": it has no durable name. The target deletes it unless its workers connect within"
+                        + " its inactive_threshold.");
+            } else if (ConsumerMove.moves(consumer, move.isQueue())
                     && move.method() == StreamMove.Method.MIRROR
                     && (!ConsumerMove.keepsPolicy(consumer) || ConsumerMove.startsEarly(consumer))) {
                 notes.add(

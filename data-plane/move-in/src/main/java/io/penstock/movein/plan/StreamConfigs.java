@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The configurations that a stream has in the course of its move. Arguments are stream infos. */
 public final class StreamConfigs {
@@ -73,6 +74,15 @@ public final class StreamConfigs {
     /** Whether acknowledgements remove its messages. */
     public static boolean isQueue(JsonNode stream) {
         return !stream.at("/config/retention").asText().equals("limits");
+    }
+
+    /** Whether a stream mirrors or sources one of this name, in its own account or an external one. */
+    static boolean copies(JsonNode stream, String origin, boolean external) {
+        return Stream.concat(
+                        Stream.of(stream.at("/config/mirror")),
+                        stream.at("/config/sources").valueStream())
+                .anyMatch(source ->
+                        source.path("name").asText().equals(origin) && source.hasNonNull("external") == external);
     }
 
     /** Schedules and delete markers are stored without a publish, so also after the writes are stopped. */

@@ -191,4 +191,16 @@ class PlanTest {
         assertThat(move.config().path("opt_start_seq").asLong()).isEqualTo(start);
         assertThat(move.resetTo()).isEqualTo(reset);
     }
+
+    @Test
+    void namesTheStreamsOnBothSidesThatCopyAMovedOne() {
+        Side origin = side("2.15.3", "{}", stream("S", "'num_replicas':1"), stream("M", "'mirror':{'name':'S'}"));
+        Side target = side("2.15.0", "{}", stream("T", "'sources':[{'name':'S','external':{'api':'$JS.old.API'}}]"));
+
+        assertThat(Plan.of(origin, target, new Plan.Choice(Set.of("S"), Set.of(), 0, false))
+                        .notes())
+                .satisfiesExactly(
+                        note -> assertThat(note).startsWith("S: M copies it from the origin"),
+                        note -> assertThat(note).startsWith("S: T copies it from the origin"));
+    }
 }
