@@ -8,6 +8,7 @@ import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.TestingNodes.Inbox;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -64,6 +65,12 @@ class DeadLetterSimulationTest {
         /** Whether the filter leaves out S.2 and S.3. */
         private boolean narrowed;
 
+        /** Whether the consumer has a key token now. */
+        private boolean byKey;
+
+        /** By value, when it was stored, as the ack subject of a delivery from the stream shows it. */
+        private final Map<String, Long> storedAt = new HashMap<>();
+
         private final Set<String> published = new TreeSet<>();
 
         /** The values for which an ack was sent. */
@@ -94,7 +101,7 @@ class DeadLetterSimulationTest {
             faults.create(
                     "S", "\"subjects\":[\"S.*\"],\"retention\":\"" + (workQueue ? "workqueue" : "interest") + "\"");
             String small = "\"duplicate_window\":100000000,\"discard\":\"new\",\"max_msgs\":";
-            faults.create("DEAD", "\"subjects\":[\"dead\"]," + small + (3 + random.nextInt(20)));
+            faults.create("DEAD", "\"subjects\":[\"dead.*\"]," + small + (3 + random.nextInt(20)));
             faults.create("RETRY", "\"subjects\":[\"retry\"]," + small + (3 + random.nextInt(20)));
             configure(true, keyed, false);
             nodes.move("DEAD", TestingNodes.OTHER);
@@ -110,18 +117,22 @@ class DeadLetterSimulationTest {
             end();
         }
 
-        private void configure(boolean deadLetters, boolean byKey, boolean narrow) {
+        private void configure(boolean deadLetters, boolean withKey, boolean narrow) {
+            configure(deadLetters, withKey, narrow, ACK_WAIT);
+        }
+
+        private void configure(boolean deadLetters, boolean withKey, boolean narrow, long ackWait) {
             ObjectNode request = JetStreamJson.object().put("stream_name", "S");
             ObjectNode config = request.putObject("config")
                     .put("durable_name", "c")
                     .put("ack_policy", ackAll ? "all" : "explicit")
                     .put("max_deliver", changing ? 1 + random.nextInt(2) : 2)
-                    .put("ack_wait", ACK_WAIT);
+                    .put("ack_wait", ackWait);
             ObjectNode metadata = config.putObject("metadata");
             if (deadLetters) {
-                metadata.put("penstock.dead_letter_subject", "dead");
+                metadata.put("penstock.dead_letter_subject", "dead." + (changing ? random.nextInt(2) : 0));
             }
-            if (byKey) {
+            if (withKey) {
                 metadata.put("penstock.key_token", "2");
             }
             if (narrow) {
@@ -132,6 +143,11 @@ class DeadLetterSimulationTest {
                 faults.bury();
                 if (made != null && made.payload().contains("\"config\"")) {
                     narrowed = narrow;
+                    if (byKey != withKey) {
+                        inFlight.clear();
+                        highest.clear();
+                    }
+                    byKey = withKey;
                     return;
                 }
                 faults.dangerous(false);
@@ -203,7 +219,10 @@ class DeadLetterSimulationTest {
                             && message.reply().startsWith("$JS.ACK.S.c.1.")) {
                         assertThat(message.subject()).as("a first delivery").isIn("S.0", "S.1");
                     }
-                    if (keyed && !togglesKey) {
+                    if (message.header("Penstock-Redriven") == null) {
+                        storedAt.put(message.payload(), Long.valueOf(message.reply().split("\\.")[7]));
+                    }
+                    if (byKey) {
                         checkKey(message, pulledAt);
                     }
                 }
@@ -260,6 +279,10 @@ class DeadLetterSimulationTest {
             faults.end(STREAMS);
             faults.equal("after the faults");
             if (changing) {
+                // Nobody answers these deliveries, so the run ends in time only if the shorter wait holds for them.
+                configure(true, keyed, false, 1_000 * ACK_WAIT);
+                pull(200 * MILLI);
+                open.clear();
                 configure(true, keyed, false);
             }
             for (String name : List.of("DEAD", "RETRY")) {
@@ -293,9 +316,26 @@ class DeadLetterSimulationTest {
                     .as("neither acknowledged nor a dead letter")
                     .filteredOn(value -> !acked.contains(value) && !copies.contains(value) && !kept.contains(value))
                     .isEmpty();
+            checkDeadLetters();
             if (ackAll) {
                 redriveAndAckTheLastOfEachBatch();
             }
+        }
+
+        private void checkDeadLetters() {
+            List<Message> letters = TestingWorker.stored(nodes.stream("DEAD").machine());
+            for (Message letter : letters) {
+                if (storedAt.containsKey(letter.payload())) {
+                    assertThat(letter.header("Penstock-Dead-Time"))
+                            .as("when %s was stored", letter.payload())
+                            .isEqualTo(GoTime.format(storedAt.get(letter.payload())));
+                }
+            }
+            assertThat(nodes.api("CONSUMER.REDRIVE.S.c", "{\"all\":true,\"dry_run\":true}")
+                            .path("matched")
+                            .asInt(-1))
+                    .as("dead letters that a redrive finds")
+                    .isEqualTo(letters.size());
         }
 
         private void redriveAndAckTheLastOfEachBatch() {

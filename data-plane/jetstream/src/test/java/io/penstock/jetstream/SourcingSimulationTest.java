@@ -6,6 +6,7 @@ import static io.penstock.jetstream.TestingNodes.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.storage.StoredMessage;
@@ -23,12 +24,13 @@ import org.junit.jupiter.api.Test;
 /**
  * Mirrors, sources, counters and schedules on three nodes that die, are cut off and lead in turn, while origins and copies
  * move between groups. Every message is copied once and in order, and every schedule fires once for each time.
+ * The mirror allows TTLs only from some step on, and must end with the messages of its origin.
  */
 @Tag("generated")
 class SourcingSimulationTest {
     private static final int STEPS = 100;
     private static final Map<String, String> STREAMS = new TreeMap<>(Map.of(
-            "LOG", "'subjects':['log.*']",
+            "LOG", "'subjects':['log.*'],'allow_msg_ttl':true",
             "QUEUE", "'subjects':['queue'],'retention':'workqueue'",
             "MIRROR", "'mirror':{'name':'LOG'}",
             "ALL",
@@ -92,8 +94,17 @@ class SourcingSimulationTest {
                     "Asia/Kolkata",
                     "Nats-Schedule-Target",
                     "timed.out.cron");
+            int ttlsFrom = random.nextInt(STEPS);
             for (int step = 0; step < STEPS; step++) {
                 faults.beginStep();
+                if (step == ttlsFrom) {
+                    StreamAssignment mirror = nodes.assignments.streams.get("MIRROR");
+                    nodes.assign(
+                            "MIRROR",
+                            mirror.config().toBuilder().allowMsgTtl(true).build(),
+                            mirror.group(),
+                            mirror.target());
+                }
                 step();
                 faults.bury();
             }
@@ -144,7 +155,7 @@ class SourcingSimulationTest {
 
         private void publish(String subject) {
             String value = "v" + values;
-            send(subject, value);
+            send(subject, value, "Nats-TTL", subject.equals("log.1") && random.nextBoolean() ? "5s" : "");
             published.computeIfAbsent(subject, _ -> new ArrayList<>()).add(value);
         }
 
