@@ -7,9 +7,16 @@ package io.penstock.connectorapi;
  * @param authorization the value of a webhook's {@code Authorization} header
  * @param url a webhook's whole URL
  * @param signingSecret {@code whsec_} and a webhook's signing key in base64
+ * @param secondSigningSecret signs each request too while the receiver changes its secret
  */
-public record ConnectorSecrets(String password, String tlsKey, String authorization, String url, String signingSecret) {
-    public static final ConnectorSecrets NONE = new ConnectorSecrets(null, null, null, null, null);
+public record ConnectorSecrets(
+        String password,
+        String tlsKey,
+        String authorization,
+        String url,
+        String signingSecret,
+        String secondSigningSecret) {
+    public static final ConnectorSecrets NONE = new ConnectorSecrets(null, null, null, null, null, null);
 
     @Override
     public String toString() {

@@ -60,6 +60,7 @@ public record Definition(
      * @param bootstrapServers each is {@code host:port}, with an IPv6 address in brackets
      * @param saslMechanism {@code PLAIN}, {@code SCRAM-SHA-256}, {@code SCRAM-SHA-512}, or null for no login
      * @param key {@code subject}, {@code token:N} (from 1), {@code header:Name}, {@code original} or {@code none}
+     * @param maxRequestBytes the largest request that the brokers accept, or null for the worker's default
      */
     public record Kafka(
             List<String> bootstrapServers,
@@ -67,7 +68,11 @@ public record Definition(
             String saslMechanism,
             String username,
             String key,
-            Guarantee guarantee) {}
+            Guarantee guarantee,
+            Integer maxRequestBytes) {
+        /** The upper limit of {@code maxRequestBytes}: a payload of 8 MiB, and headers. */
+        public static final int MAX_REQUEST_BYTES = 9 << 20;
+    }
 
     /**
      * A RabbitMQ queue or exchange.
@@ -89,8 +94,9 @@ public record Definition(
      * An HTTP endpoint.
      *
      * @param origin scheme, host and port; the whole URL is {@link ConnectorSecrets#url}
+     * @param contentType for messages without one, or null for {@code application/octet-stream}
      */
-    public record Webhook(String origin, int concurrency) {}
+    public record Webhook(String origin, int concurrency, String contentType) {}
 
     /**
      * A digest of the settings that decide who receives the secrets. Secrets are sealed with it, so its computation

@@ -4,7 +4,7 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * The status of an assignment. The control plane ignores a report of another epoch. Counters begin at zero in each epoch.
+ * The status of an assignment. From an earlier epoch the control plane takes only positions. Counters begin at zero in each epoch.
  *
  * @param cause null while nothing fails
  * @param reason text for the tenant, without secrets, or null

@@ -4,7 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
@@ -20,16 +22,16 @@ public final class WebhookSignature {
     }
 
     public static Map<String, String> headers(byte[] key, String id, Instant time, String body) {
-        return headers(key, id, time, body.getBytes(StandardCharsets.UTF_8));
+        return headers(List.of(key), id, time, body.getBytes(StandardCharsets.UTF_8));
     }
 
-    public static Map<String, String> headers(byte[] key, String id, Instant time, byte[] body) {
+    /** Signs with each key. A receiver accepts the request if one signature is right. */
+    public static Map<String, String> headers(List<byte[]> keys, String id, Instant time, byte[] body) {
         String timestamp = Long.toString(time.getEpochSecond());
-        byte[] mac = hmac(key, id + "." + timestamp + ".", body);
-        return Map.of(
-                "webhook-id", id,
-                "webhook-timestamp", timestamp,
-                "webhook-signature", "v1," + Base64.getEncoder().encodeToString(mac));
+        String signatures = keys.stream()
+                .map(key -> "v1," + Base64.getEncoder().encodeToString(hmac(key, id + "." + timestamp + ".", body)))
+                .collect(Collectors.joining(" "));
+        return Map.of("webhook-id", id, "webhook-timestamp", timestamp, "webhook-signature", signatures);
     }
 
     private static byte[] hmac(byte[] key, String prefix, byte[] body) {

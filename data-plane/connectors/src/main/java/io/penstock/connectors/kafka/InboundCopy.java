@@ -18,6 +18,7 @@ import java.util.Map;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
+import org.apache.kafka.clients.consumer.LogTruncationException;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.TopicPartition;
 
@@ -71,16 +72,34 @@ final class InboundCopy {
                 }
             }
         } catch (OffsetOutOfRangeException e) {
-            throw saved.markLost(e.partitions().iterator().next().partition());
+            throw outOfRange(e);
         } finally {
             report();
         }
     }
 
+    /** The next run finds out which records are missing. */
+    private ConnectorException outOfRange(OffsetOutOfRangeException failure) {
+        TopicPartition partition = failure.partitions().iterator().next();
+        long offset = failure.offsetOutOfRangePartitions().get(partition);
+        if (failure instanceof LogTruncationException truncation
+                && truncation.divergentOffsets().containsKey(partition)) {
+            saved.markTruncated(
+                    partition.partition(),
+                    truncation.divergentOffsets().get(partition).offset());
+        } else if (offset >= consumer.beginningOffsets(List.of(partition)).get(partition)) {
+            saved.markTruncated(
+                    partition.partition(),
+                    consumer.endOffsets(List.of(partition)).get(partition));
+        }
+        return ConnectorException.retry(
+                Cause.POSITION_LOST, "Partition " + partition.partition() + " no longer has offset " + offset + ".");
+    }
+
     private void followTopic() throws InterruptedException {
         TopicMonitor.Topic latest = monitor.check();
         if (!latest.equals(topic)) {
-            saved.verify(latest.id());
+            saved.verify(latest);
             requireSameStream();
             topic = latest;
             if (topic.ends().size() > cursors.size()) {
@@ -106,17 +125,18 @@ final class InboundCopy {
         boolean onlyNew = context.definition().start() == Definition.Start.NEW
                 && (saved.offset(0).isEmpty()
                         || saved.belongToAnotherStream(writer.stream().identity()));
-        StartOffsets offsets = new StartOffsets(context, writer, saved, topic.id());
-        Map<TopicPartition, Long> starts =
-                offsets.choose(onlyNew ? offsetsSinceCreation(added) : consumer.beginningOffsets(added));
+        StartOffsets offsets = new StartOffsets(context, writer, saved);
+        Map<TopicPartition, Long> beginnings = consumer.beginningOffsets(added);
+        Map<TopicPartition, Long> starts = offsets.choose(onlyNew ? offsetsSinceCreation(added) : beginnings);
+        offsets.passLostRecords(starts, beginnings, topic.ends());
         saved.adoptStream(writer.stream().identity());
         for (TopicPartition partition : added) {
             long start = starts.get(partition);
             // The time tells two resets apart when a restored database counts them again.
             String producer = context.id() + "/" + context.resets() + "@"
-                    + context.since().toEpochMilli() + "/" + topic.id() + "/" + partition.partition();
+                    + context.since().toEpochMilli() + "/" + saved.producer(partition.partition());
             consumer.seek(partition, start);
-            cursors.put(partition, new PartitionCursor(offsets.subject(partition), producer, start));
+            cursors.put(partition, new PartitionCursor(partition.partition(), offsets.subject(partition), producer, start));
         }
     }
 
@@ -125,6 +145,7 @@ final class InboundCopy {
         Map<TopicPartition, Long> times = new HashMap<>();
         partitions.forEach(partition -> times.put(partition, context.since().toEpochMilli()));
         Map<TopicPartition, Long> starts = new HashMap<>(topic.ends());
+        starts.keySet().retainAll(partitions);
         consumer.offsetsForTimes(times).forEach((partition, found) -> {
             if (found != null) {
                 starts.merge(partition, found.offset(), Math::min);
@@ -138,9 +159,9 @@ final class InboundCopy {
         for (TopicPartition partition : records.partitions()) {
             PartitionCursor cursor = cursors.get(partition);
             for (ConsumerRecord<byte[], byte[]> record : records.records(partition)) {
-                InboundMessage message = RecordMapping.toMessage(cursor.subject(), topic.id(), record);
+                InboundMessage message = RecordMapping.toMessage(cursor.subject(), topic, record);
                 if (writer.isLoop(message)
-                        || saved.formerStream().filter(message::hasVisited).isPresent()) {
+                        || saved.formerStream().filter(message::isEchoOf).isPresent()) {
                     context.progress().skipped(1);
                 } else {
                     unsent.add(cursor.add(record.offset(), message));
@@ -186,7 +207,11 @@ final class InboundCopy {
                     window++;
                 }
                 case Outcome.Rejected<Pending>(Pending pending, InboundMessage message, String reason) -> {
-                    writer.reject(message, reason + " (offset " + pending.offset() + ")");
+                    writer.reject(
+                            message,
+                            reason + " (offset " + pending.offset() + ")",
+                            pending.position(),
+                            /* staysInSource= */ true);
                     context.progress().running();
                     window = 0;
                 }

@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -22,8 +23,17 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /** Creates one connector's Kafka clients. A tenant sets no client property, because some load classes or read files. */
 final class KafkaClients {
-    /** The largest record written to Kafka: a payload of 8 MiB, and headers. */
-    private static final int MAX_RECORD_BYTES = 9 << 20;
+    /** Event Hubs closes the connection at a request above 1,046,528 bytes. */
+    private static final int EVENT_HUBS_REQUEST_BYTES = 1_000_000;
+
+    private static final Pattern EVENT_HUBS =
+            Pattern.compile("\\.servicebus\\.(windows\\.net|usgovcloudapi\\.net|chinacloudapi\\.cn)\\.?:");
+
+    /** The client's limit counts only records. A request also has names, and a few bytes for each partition. */
+    private static final int REQUEST_OVERHEAD_BYTES = 8 << 10;
+
+    /** Azure's load balancers drop a connection silently after 240 idle seconds. */
+    private static final int MAX_IDLE_MILLIS = 180_000;
 
     /** Shared among the brokers. Each still sends one whole batch, however large. */
     private static final int MAX_FETCH_BYTES = 4 << 20;
@@ -34,11 +44,15 @@ final class KafkaClients {
     private static final int MAX_BATCH_BYTES = 256 << 10;
 
     private final BrokerAddresses addresses;
+    private final int maxRecordBytes;
     private final Map<String, Object> common = new HashMap<>();
 
     private KafkaClients(Remote remote, SSLContext tls) {
         addresses = new BrokerAddresses(remote);
         Definition.Kafka kafka = remote.definition().kafka();
+        maxRecordBytes = maxRequestBytes(kafka) - REQUEST_OVERHEAD_BYTES;
+        common.put("connections.max.idle.ms", MAX_IDLE_MILLIS);
+        common.put("metadata.max.age.ms", MAX_IDLE_MILLIS);
         common.put("bootstrap.servers", addresses.bootstrapServers());
         common.put(
                 "security.protocol",
@@ -68,6 +82,12 @@ final class KafkaClients {
         KafkaClients clients = new KafkaClients(remote, tls);
         new BootstrapProbe(remote, tls).check();
         return clients;
+    }
+
+    static int maxRequestBytes(Definition.Kafka kafka) {
+        boolean eventHubs = kafka.bootstrapServers().stream().anyMatch(EVENT_HUBS.asPredicate());
+        return Objects.requireNonNullElse(
+                kafka.maxRequestBytes(), eventHubs ? EVENT_HUBS_REQUEST_BYTES : Definition.Kafka.MAX_REQUEST_BYTES);
     }
 
     private static Class<?> loginModule(String mechanism) {
@@ -127,9 +147,10 @@ final class KafkaClients {
             settings.put("transactional.id", transactionalId);
         }
         settings.put("acks", "all");
-        settings.put("buffer.memory", MAX_RECORD_BYTES);
-        settings.put("max.request.size", MAX_RECORD_BYTES);
-        settings.put("batch.size", Math.min(MAX_BATCH_BYTES, MAX_RECORD_BYTES / 2 / partitions));
+        settings.put("buffer.memory", Definition.Kafka.MAX_REQUEST_BYTES);
+        settings.put("max.request.size", maxRecordBytes);
+        int share = Definition.Kafka.MAX_REQUEST_BYTES / 2 / partitions;
+        settings.put("batch.size", Math.min(Math.min(MAX_BATCH_BYTES, maxRecordBytes), share));
         settings.put("retry.backoff.ms", 10);
         settings.put("max.block.ms", 20_000);
         settings.put("delivery.timeout.ms", 50_000);

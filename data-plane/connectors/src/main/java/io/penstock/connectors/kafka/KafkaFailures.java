@@ -124,7 +124,10 @@ final class KafkaFailures {
             case TimeoutException _, DisconnectException _, NetworkException _ ->
                 ConnectorException.retry(
                         Cause.UNREACHABLE,
-                        "Kafka did not answer. Check that its brokers run and can be reached at their advertised.listeners.");
+                        "Kafka did not answer. Check that its brokers run and can be reached at their advertised.listeners."
+                                + (definition.type().inbound()
+                                        ? ""
+                                        : " If they limit the size of requests, set kafka.max_request_bytes."));
             case KafkaException _
             when failure.getCause() == null -> ConnectorException.retry(Cause.DESTINATION, "Kafka reported: " + detail);
             default -> null;

@@ -1,8 +1,10 @@
 package io.penstock.connectors.kafka;
 
+import io.penstock.connectorapi.Cause;
 import io.penstock.connectorapi.Definition;
 import io.penstock.connectors.spi.Connector;
 import io.penstock.connectors.spi.ConnectorContext;
+import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.connectors.spi.Remote;
 import io.penstock.connectors.stream.StreamReader;
 import java.time.Duration;
@@ -11,9 +13,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
@@ -76,11 +80,34 @@ public final class KafkaOut implements Connector {
     public void test(Remote remote) throws InterruptedException {
         try (TopicMonitor monitor = new TopicMonitor(KafkaClients.connect(remote), remote)) {
             monitor.test();
+            testKey(monitor.admin(), remote.definition().kafka());
             if (remote.definition().kafka().guarantee() != Definition.Guarantee.AT_LEAST_ONCE) {
                 testTransactionRights(monitor.admin(), transactionalId(remote.id()));
             }
         } catch (KafkaException | ExecutionException e) {
             throw KafkaFailures.explain(e, remote);
+        }
+    }
+
+    /** A user who may not read the topic's configuration passes. */
+    private static void testKey(Admin admin, Definition.Kafka kafka) throws InterruptedException {
+        if (!kafka.key().equals("none")) {
+            return;
+        }
+        ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, kafka.topic());
+        ConfigEntry policy;
+        try {
+            policy = admin.describeConfigs(List.of(topic))
+                    .all()
+                    .get()
+                    .get(topic)
+                    .get("cleanup.policy");
+        } catch (ExecutionException unknown) {
+            return;
+        }
+        if (policy != null && String.valueOf(policy.value()).contains("compact")) {
+            throw ConnectorException.stall(
+                    Cause.DESTINATION, "The topic is compacted, so it refuses records without a key. Change kafka.key.");
         }
     }
 

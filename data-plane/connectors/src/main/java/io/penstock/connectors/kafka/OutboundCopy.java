@@ -6,6 +6,7 @@ import io.penstock.connectors.spi.Connector;
 import io.penstock.connectors.spi.ConnectorContext;
 import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.connectors.stream.OutboundMessage;
+import io.penstock.connectors.stream.Place;
 import io.penstock.connectors.stream.StreamReader;
 import java.time.Duration;
 import java.util.List;
@@ -33,16 +34,25 @@ final class OutboundCopy {
 
     void run() throws InterruptedException {
         while (!context.stop().isRequested()) {
-            monitor.check();
-            List<OutboundMessage> waiting = reader.unsettled();
-            if (waiting.isEmpty()) {
-                waiting = reader.pull(batchSize, PULL_WAIT);
-            }
-            reader.awaitAcks();
-            if (waiting.isEmpty()) {
+            Place topic = monitor.check().place();
+            boolean pulled = reader.unsettled().isEmpty()
+                    && !reader.pull(batchSize, PULL_WAIT).isEmpty();
+            try {
+                List<OutboundMessage> waiting = reader.skipLoops(topic);
+                reader.awaitAcks();
+                if (!waiting.isEmpty()) {
+                    write(waiting.subList(0, Math.min(batchSize, waiting.size())));
+                    continue;
+                }
+                if (pulled) {
+                    growBatch();
+                }
                 context.progress().running();
-            } else {
-                write(waiting.subList(0, Math.min(batchSize, waiting.size())));
+            } catch (ConnectorException failure) {
+                if (failure.category() != Cause.MESSAGE) {
+                    throw failure;
+                }
+                reader.pause(failure, Connector.RETRY_PAUSES.pause(stalls++));
             }
         }
     }
@@ -55,23 +65,16 @@ final class OutboundCopy {
             stalls = 0;
         }
         if (result.refusal().isEmpty()) {
-            batchSize = Math.min(ConnectorConsumer.MAX_ACK_PENDING, batchSize * 4);
+            growBatch();
         } else if (batch.size() > 1) {
             batchSize = batch.size() / 2;
         } else {
-            reject(batch.getFirst(), result.refusal().get());
+            reader.reject(batch.getFirst(), result.refusal().get());
         }
         reader.awaitAcks();
     }
 
-    private void reject(OutboundMessage message, String reason) throws InterruptedException {
-        try {
-            reader.reject(message, reason);
-        } catch (ConnectorException failure) {
-            if (failure.category() != Cause.MESSAGE) {
-                throw failure;
-            }
-            reader.pause(failure, Connector.RETRY_PAUSES.pause(stalls++));
-        }
+    private void growBatch() {
+        batchSize = Math.min(ConnectorConsumer.MAX_ACK_PENDING, batchSize * 4);
     }
 }

@@ -4,6 +4,7 @@ import io.penstock.connectors.stream.InboundMessage;
 
 /** Tracks how far one partition is copied, and numbers its records for the stream. A record's number is its offset plus one. */
 final class PartitionCursor {
+    private final int partition;
     private final String subject;
     private final String producer;
 
@@ -31,6 +32,10 @@ final class PartitionCursor {
             return previous > cursor.settled ? previous : cursor.lastStored;
         }
 
+        String position() {
+            return cursor.partition + ":" + offset;
+        }
+
         void markStored() {
             cursor.lastStored = offset + 1;
         }
@@ -40,7 +45,8 @@ final class PartitionCursor {
         }
     }
 
-    PartitionCursor(String subject, String producer, long start) {
+    PartitionCursor(int partition, String subject, String producer, long start) {
+        this.partition = partition;
         this.subject = subject;
         this.producer = producer;
         this.settled = start;

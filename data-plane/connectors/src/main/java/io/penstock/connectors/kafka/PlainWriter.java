@@ -20,9 +20,10 @@ final class PlainWriter implements BatchWriter {
     private final Function<OutboundMessage, ProducerRecord<byte[], byte[]>> mapping;
     private final TopicMonitor monitor;
 
-    PlainWriter(Producer<byte[], byte[]> producer, Definition.Kafka kafka, TopicMonitor monitor) {
+    PlainWriter(Producer<byte[], byte[]> producer, Definition.Kafka kafka, TopicMonitor monitor)
+            throws InterruptedException {
         this.producer = producer;
-        this.mapping = RecordMapping.toRecords(kafka);
+        this.mapping = RecordMapping.toRecords(kafka, monitor.check().place());
         this.monitor = monitor;
     }
 

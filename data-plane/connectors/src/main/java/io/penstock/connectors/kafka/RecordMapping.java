@@ -8,6 +8,7 @@ import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.connectors.stream.Header;
 import io.penstock.connectors.stream.InboundMessage;
 import io.penstock.connectors.stream.OutboundMessage;
+import io.penstock.connectors.stream.Place;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
@@ -31,10 +32,10 @@ final class RecordMapping {
 
     private RecordMapping() {}
 
-    static InboundMessage toMessage(String subject, String topicId, ConsumerRecord<byte[], byte[]> record) {
-        InboundMessage message = new InboundMessage(subject, record.value())
+    static InboundMessage toMessage(String subject, TopicMonitor.Topic topic, ConsumerRecord<byte[], byte[]> record) {
+        InboundMessage message = new InboundMessage(topic.place(), subject, record.value())
                 .set(TOPIC, record.topic())
-                .set(TOPIC_ID, topicId)
+                .set(TOPIC_ID, topic.id())
                 .set(PARTITION, Integer.toString(record.partition()))
                 .set(OFFSET, Long.toString(record.offset()))
                 .set("Penstock-Kafka-Timestamp", Long.toString(record.timestamp()));
@@ -49,10 +50,10 @@ final class RecordMapping {
     }
 
     /** The offset after a stored message's, if the message came from this partition. */
-    static Optional<Long> nextOffset(List<Header> headers, String topicId, TopicPartition partition) {
+    static Optional<Long> nextOffset(List<Header> headers, List<String> topicIds, TopicPartition partition) {
         Map<String, String> values = new HashMap<>();
         headers.forEach(header -> values.putIfAbsent(header.name(), header.text()));
-        boolean matches = topicId.equals(values.get(TOPIC_ID))
+        boolean matches = topicIds.contains(values.getOrDefault(TOPIC_ID, ""))
                 && partition.topic().equals(values.get(TOPIC))
                 && Integer.toString(partition.partition()).equals(values.get(PARTITION))
                 && values.getOrDefault(OFFSET, "").matches("[0-9]{1,18}");
@@ -60,14 +61,14 @@ final class RecordMapping {
     }
 
     /** The function throws {@link InvalidRecordException} for a message whose key cannot be read. */
-    static Function<OutboundMessage, ProducerRecord<byte[], byte[]>> toRecords(Definition.Kafka kafka) {
+    static Function<OutboundMessage, ProducerRecord<byte[], byte[]>> toRecords(Definition.Kafka kafka, Place topic) {
         Function<OutboundMessage, byte[]> keys = keys(kafka.key());
         return message -> {
             boolean tombstone =
                     message.payload().length == 0 && Arrays.equals(message.header(TOMBSTONE), "true".getBytes(UTF_8));
             ProducerRecord<byte[], byte[]> record =
                     new ProducerRecord<>(kafka.topic(), keys.apply(message), tombstone ? null : message.payload());
-            message.headers().forEach(header -> record.headers().add(header.name(), header.value()));
+            message.headers(topic).forEach(header -> record.headers().add(header.name(), header.value()));
             return record;
         };
     }
@@ -78,7 +79,7 @@ final class RecordMapping {
         return switch (parts[0]) {
             case "subject" -> message -> message.subject().getBytes(UTF_8);
             case "token" -> message -> token(message.subject(), Integer.parseInt(parts[1]));
-            case "header" -> message -> message.header(parts[1]);
+            case "header" -> message -> message.restoredHeader(parts[1]);
             case "original" -> RecordMapping::originalKey;
             case "none" -> _ -> null;
             default ->

@@ -1,19 +1,34 @@
 package io.penstock.connectors.kafka;
 
 import io.penstock.connectorapi.Cause;
+import io.penstock.connectorapi.Positions;
 import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.connectors.spi.Progress;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** The positions of a {@code kafka_in}: an offset for each partition, and the topic and stream for which they hold. */
 final class SavedOffsets {
+    /** The topic's id when the connector began, or its name if it had none. The producers' names contain it. */
     private static final String TOPIC = "topic_id";
+
+    /** The id that an upgrade of Kafka gave to a topic that had none. */
+    private static final String ASSIGNED_ID = "assigned_topic_id";
+
+    private static final String CLUSTER = "cluster";
     private static final String STREAM = "stream";
     private static final String FORMER_STREAM = "former_stream";
+
+    /** A partition that ended before the connector's offset. Release 0.3.0 also set it for deleted records. */
     private static final String LOST = "lost";
+
+    private static final String LOST_FROM = "lost_from";
+    private static final String TRUNCATIONS = "truncations.";
 
     private final Progress progress;
     private final Map<String, String> positions;
@@ -24,13 +39,33 @@ final class SavedOffsets {
     }
 
     /** Throws unless the offsets hold for this topic. The first call adopts it. */
-    void verify(String topicId) {
-        if (!positions.computeIfAbsent(TOPIC, _ -> topicId).equals(topicId)) {
-            throw stall("The saved offsets belong to another topic, or to an earlier one of this name.");
+    void verify(TopicMonitor.Topic topic) {
+        String first = positions.computeIfAbsent(TOPIC, _ -> topic.id());
+        boolean sameCluster = positions.getOrDefault(CLUSTER, topic.cluster()).equals(topic.cluster());
+        if (sameCluster && topic.hasId() && first.equals(topic.description().name())) {
+            positions.putIfAbsent(ASSIGNED_ID, topic.id());
         }
-        if (positions.containsKey(LOST)) {
-            throw lostOffset();
+        // During an upgrade, some brokers report the id and others do not.
+        if (!topicIds().contains(topic.id()) && (topic.hasId() || !sameCluster)) {
+            throw ConnectorException.stall(
+                    Cause.POSITION_LOST,
+                    "The saved offsets belong to another topic, or to an earlier one of this name. Reset the connector.");
         }
+        positions.put(CLUSTER, topic.cluster());
+    }
+
+    /** The ids that the topic has had, oldest first. */
+    List<String> topicIds() {
+        return Stream.of(TOPIC, ASSIGNED_ID)
+                .map(positions::get)
+                .filter(Objects::nonNull)
+                .toList();
+    }
+
+    /** The end of a partition's producer name. A truncated partition repeats offsets, so it becomes a new producer. */
+    String producer(int partition) {
+        String truncations = positions.get(TRUNCATIONS + partition);
+        return positions.get(TOPIC) + "/" + partition + (truncations == null ? "" : "/" + truncations);
     }
 
     boolean belongToAnotherStream(String identity) {
@@ -50,9 +85,31 @@ final class SavedOffsets {
     }
 
     /** Remembers the loss, because a truncated partition may grow past the offset again and hide it. */
-    ConnectorException markLost(int partition) {
+    void markTruncated(int partition, long end) {
         positions.put(LOST, Integer.toString(partition));
-        return lostOffset();
+        positions.put(LOST_FROM, Long.toString(end));
+    }
+
+    boolean isTruncated(int partition) {
+        return Integer.toString(partition).equals(positions.get(LOST));
+    }
+
+    Optional<Long> truncatedAt() {
+        return Optional.ofNullable(positions.get(LOST_FROM)).map(Long::valueOf);
+    }
+
+    /** Moves a truncated partition back, and saves that at once. */
+    void rewind(int partition, long offset) {
+        positions.merge(TRUNCATIONS + partition, "1", (count, _) -> Long.toString(Long.parseLong(count) + 1));
+        positions.put(Integer.toString(partition), Long.toString(offset));
+        clearTruncation();
+        positions.remove(Positions.SKIP);
+        progress.savePositions(Map.copyOf(positions));
+    }
+
+    void clearTruncation() {
+        positions.remove(LOST);
+        positions.remove(LOST_FROM);
     }
 
     Optional<Long> offset(int partition) {
@@ -63,14 +120,5 @@ final class SavedOffsets {
         cursors.forEach((partition, cursor) ->
                 positions.put(Integer.toString(partition.partition()), Long.toString(cursor.position())));
         progress.savePositions(Map.copyOf(positions));
-    }
-
-    private ConnectorException lostOffset() {
-        return stall("Partition " + positions.get(LOST)
-                + " no longer has the connector's next offset: Kafka deleted or lost records.");
-    }
-
-    private static ConnectorException stall(String reason) {
-        return ConnectorException.stall(Cause.POSITION_LOST, reason + " Reset the connector.");
     }
 }

@@ -3,6 +3,7 @@ package io.penstock.connectors.kafka;
 import io.penstock.connectorapi.Cause;
 import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.connectors.spi.Remote;
+import io.penstock.connectors.stream.Place;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -42,8 +43,23 @@ final class TopicMonitor implements AutoCloseable {
     private long refreshedAt;
     private Topic topic;
 
-    /** A topic with the last stable offset of each partition. */
-    record Topic(String id, TopicDescription description, Map<TopicPartition, Long> ends) {
+    /** Written by the admin client's thread. */
+    private volatile String clusterId;
+
+    /**
+     * A topic with the last stable offset of each partition.
+     *
+     * @param id the name, if the brokers have no topic ids
+     */
+    record Topic(String id, String cluster, TopicDescription description, Map<TopicPartition, Long> ends) {
+        boolean hasId() {
+            return !id.equals(description.name());
+        }
+
+        Place place() {
+            return Place.named(hasId() ? id : cluster + "/" + id);
+        }
+
         int leaders() {
             return (int) description.partitions().stream()
                     .map(TopicPartitionInfo::leader)
@@ -112,11 +128,22 @@ final class TopicMonitor implements AutoCloseable {
                 .topicNameValues()
                 .get(name)
                 .toCompletionStage()
-                .thenCompose(this::withEnds)
+                .thenCompose(description -> clusterId().thenCompose(cluster -> withEnds(description, cluster)))
                 .toCompletableFuture();
     }
 
-    private CompletionStage<Topic> withEnds(TopicDescription description) {
+    /** Asks Kafka only until it has answered once. */
+    private CompletionStage<String> clusterId() {
+        String known = clusterId;
+        return known != null
+                ? CompletableFuture.completedFuture(known)
+                : admin.describeCluster()
+                        .clusterId()
+                        .toCompletionStage()
+                        .thenApply(id -> clusterId = Objects.toString(id, ""));
+    }
+
+    private CompletionStage<Topic> withEnds(TopicDescription description, String cluster) {
         int partitions = description.partitions().size();
         if (partitions > MAX_PARTITIONS) {
             throw ConnectorException.stall(
@@ -138,7 +165,7 @@ final class TopicMonitor implements AutoCloseable {
                 .thenApply(offsets -> {
                     Map<TopicPartition, Long> ends = new HashMap<>();
                     offsets.forEach((partition, end) -> ends.put(partition, end.offset()));
-                    return new Topic(id, description, ends);
+                    return new Topic(id, cluster, description, ends);
                 });
     }
 

@@ -3,6 +3,7 @@ package io.penstock.connectors.rabbitmq;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.rabbitmq.client.AMQP.BasicProperties;
+import com.rabbitmq.client.Delivery;
 import com.rabbitmq.client.LongString;
 import com.rabbitmq.client.impl.LongStringHelper;
 import io.penstock.connectorapi.ConnectorJson;
@@ -11,6 +12,7 @@ import io.penstock.connectors.stream.Header;
 import io.penstock.connectors.stream.InboundMessage;
 import io.penstock.connectors.stream.OutboundMessage;
 import io.penstock.connectors.stream.PercentEncoding;
+import io.penstock.connectors.stream.Place;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 
@@ -62,8 +65,21 @@ final class AmqpMapping {
 
     private AmqpMapping() {}
 
-    static InboundMessage toInbound(Definition definition, String routingKey, BasicProperties properties, byte[] body) {
-        InboundMessage message = new InboundMessage(subject(definition.subjectPrefix(), routingKey), body);
+    /** @param routingKey null for the message's subject */
+    static Place place(Definition.RabbitMq settings, String exchange, String routingKey) {
+        // On the default exchange a subject names another queue, so no origin may match.
+        String servers =
+                exchange.isEmpty() && routingKey == null ? "" : String.join(",", new TreeSet<>(settings.hosts()));
+        return new Place(servers, settings.vhost() + "\n" + exchange, routingKey);
+    }
+
+    static InboundMessage toInbound(Definition definition, Delivery delivery) {
+        BasicProperties properties = delivery.getProperties();
+        String routingKey = delivery.getEnvelope().getRoutingKey();
+        InboundMessage message = new InboundMessage(
+                place(definition.rabbitmq(), delivery.getEnvelope().getExchange(), routingKey),
+                subject(definition.subjectPrefix(), routingKey),
+                delivery.getBody());
         for (Property property : PROPERTIES) {
             Object value = property.read().apply(properties);
             if (value != null) {
@@ -72,6 +88,9 @@ final class AmqpMapping {
         }
         if (properties.getHeaders() != null) {
             new TreeMap<>(properties.getHeaders()).forEach((name, value) -> message.copy(name, bytes(value)));
+            if (properties.getHeaders().get("x-death") instanceof List) {
+                message.markRerouted();
+            }
         }
         String id = properties.getMessageId();
         return definition.rabbitmq().deduplicate() && id != null && !id.isEmpty()
@@ -80,11 +99,11 @@ final class AmqpMapping {
     }
 
     /** @throws IllegalArgumentException with the reason, if AMQP cannot carry the headers */
-    static BasicProperties toProperties(OutboundMessage message) {
+    static BasicProperties toProperties(OutboundMessage message, Place exchange) {
         BasicProperties.Builder properties =
                 new BasicProperties.Builder().deliveryMode(PERSISTENT).messageId(message.id());
         Map<String, List<Object>> values = new LinkedHashMap<>();
-        for (Header header : message.headers()) {
+        for (Header header : message.headers(exchange)) {
             Optional<Property> property = PROPERTIES.stream()
                     .filter(known -> known.header().equalsIgnoreCase(header.name()))
                     .findFirst();

@@ -10,6 +10,7 @@ import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.connectors.stream.Destination;
 import io.penstock.connectors.stream.Header;
 import io.penstock.connectors.stream.OutboundMessage;
+import io.penstock.connectors.stream.Place;
 import io.penstock.connectors.stream.StreamReader;
 import java.io.IOException;
 import java.time.Duration;
@@ -34,6 +35,7 @@ final class ExchangePublisher implements Destination, AutoCloseable {
 
     private final ConnectorContext context;
     private final Definition.RabbitMq settings;
+    private final Place place;
     private RabbitConnection connection;
     private Channel channel;
     private BlockingQueue<Event> events;
@@ -55,6 +57,12 @@ final class ExchangePublisher implements Destination, AutoCloseable {
     ExchangePublisher(ConnectorContext context) {
         this.context = context;
         this.settings = context.definition().rabbitmq();
+        this.place = AmqpMapping.place(settings, settings.exchange(), settings.routingKey());
+    }
+
+    @Override
+    public Place place() {
+        return place;
     }
 
     @Override
@@ -84,7 +92,7 @@ final class ExchangePublisher implements Destination, AutoCloseable {
                             () -> alarm = null);
             channel.confirmSelect();
             if (!settings.exchange().isEmpty()) {
-                channel.exchangeDeclarePassive(settings.exchange());
+                connection.checkExists(own -> own.exchangeDeclarePassive(settings.exchange()));
             }
         } catch (IOException | ShutdownSignalException e) {
             close();
@@ -93,8 +101,8 @@ final class ExchangePublisher implements Destination, AutoCloseable {
     }
 
     @Override
-    public void send(StreamReader reader) throws InterruptedException {
-        List<OutboundMessage> batch = suspects > 0 ? reader.unsettled().subList(0, 1) : reader.unsettled();
+    public void send(List<OutboundMessage> messages, StreamReader reader) throws InterruptedException {
+        List<OutboundMessage> batch = suspects > 0 ? messages.subList(0, 1) : messages;
         Map<OutboundMessage, String> rejections = new LinkedHashMap<>();
         try {
             awaitConfirms(publish(batch, rejections), reader, rejections);
@@ -121,7 +129,7 @@ final class ExchangePublisher implements Destination, AutoCloseable {
             AMQP.BasicProperties properties;
             try {
                 AmqpMapping.shortString("the routing key", routingKey(message));
-                properties = AmqpMapping.toProperties(message);
+                properties = AmqpMapping.toProperties(message, place);
             } catch (IllegalArgumentException e) {
                 rejections.put(message, e.getMessage());
                 break;

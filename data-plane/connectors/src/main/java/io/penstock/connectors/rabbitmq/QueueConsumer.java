@@ -10,6 +10,7 @@ import io.penstock.connectors.stream.InboundMessage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -21,6 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class QueueConsumer implements AutoCloseable {
     private static final int MAX_BUFFERED_BYTES = 8 << 20;
     private static final int MIN_MESSAGE_BYTES = 1 << 10;
+    private static final String OFFSET = "x-stream-offset";
     private static final Duration COUNT_INTERVAL = Duration.ofSeconds(2);
 
     private final Definition definition;
@@ -34,7 +36,8 @@ final class QueueConsumer implements AutoCloseable {
     private volatile long ready;
     private volatile boolean ended;
 
-    record Received(long tag, InboundMessage message) {
+    /** @param offset the offset in a RabbitMQ stream, or -1 */
+    record Received(long tag, long offset, InboundMessage message) {
         int cost() {
             return Math.clamp(message.size(), MIN_MESSAGE_BYTES, MAX_BUFFERED_BYTES);
         }
@@ -47,9 +50,34 @@ final class QueueConsumer implements AutoCloseable {
     }
 
     void start(int prefetch) throws IOException {
+        consume(prefetch, Map.of());
+    }
+
+    /**
+     * Consumes a RabbitMQ stream. Returns false for another type of queue, which refuses an offset.
+     *
+     * @param offset negative for the oldest message
+     */
+    boolean startAt(int prefetch, long offset) throws IOException {
+        try {
+            consume(prefetch, offset < 0 ? Map.of(OFFSET, "first") : Map.of(OFFSET, offset));
+            return true;
+        } catch (IOException e) {
+            if (RabbitFailures.failedPrecondition(channel).orElse("").contains(OFFSET)) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    private void consume(int prefetch, Map<String, Object> arguments) throws IOException {
         channel.basicQos(prefetch);
         channel.basicConsume(
-                definition.rabbitmq().queue(), false, (_, delivery) -> receive(delivery), (String _) -> ended = true);
+                definition.rabbitmq().queue(),
+                false,
+                arguments,
+                (_, delivery) -> receive(delivery),
+                (String _) -> ended = true);
     }
 
     /** Adds the buffered messages to {@code batch}, waiting at most {@code wait} for the first. */
@@ -62,7 +90,25 @@ final class QueueConsumer implements AutoCloseable {
     }
 
     void ack(Received received) throws IOException {
+        release(received);
         channel.basicAck(received.tag(), false);
+    }
+
+    /** Removes a message from the queue. A dead-letter exchange of the queue gets it. */
+    void discard(Received received) throws IOException {
+        release(received);
+        channel.basicReject(received.tag(), false);
+    }
+
+    int unacknowledged() {
+        return unacknowledged.get();
+    }
+
+    boolean isOpen() {
+        return channel.isOpen() && !ended;
+    }
+
+    private void release(Received received) {
         unacknowledged.decrementAndGet();
         room.release(received.cost());
     }
@@ -95,13 +141,11 @@ final class QueueConsumer implements AutoCloseable {
         if (ended) {
             return;
         }
+        Map<String, Object> headers = delivery.getProperties().getHeaders();
         Received received = new Received(
                 delivery.getEnvelope().getDeliveryTag(),
-                AmqpMapping.toInbound(
-                        definition,
-                        delivery.getEnvelope().getRoutingKey(),
-                        delivery.getProperties(),
-                        delivery.getBody()));
+                headers != null && headers.get(OFFSET) instanceof Number offset ? offset.longValue() : -1,
+                AmqpMapping.toInbound(definition, delivery));
         room.acquireUninterruptibly(received.cost());
         unacknowledged.incrementAndGet();
         buffer.add(received);

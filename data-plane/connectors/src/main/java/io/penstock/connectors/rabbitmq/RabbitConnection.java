@@ -122,6 +122,24 @@ final class RabbitConnection implements AutoCloseable {
                         Cause.DESTINATION, "RabbitMQ allows no further channel. Raise its channel_max."));
     }
 
+    /** A declaration on a channel. */
+    interface Declaration {
+        void declare(Channel channel) throws IOException;
+    }
+
+    /** Runs a passive declaration. A refusal passes, because some releases demand the permission to configure for it. */
+    void checkExists(Declaration passive) throws IOException {
+        Channel channel = newChannel();
+        try {
+            passive.declare(channel);
+            channel.abort();
+        } catch (IOException e) {
+            if (RabbitFailures.explain(e).category() != Cause.PERMISSION) {
+                throw e;
+            }
+        }
+    }
+
     @Override
     public void close() {
         watchdog.interrupt();

@@ -10,6 +10,7 @@ import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.connectors.spi.Progress;
 import io.penstock.connectors.spi.Remote;
 import io.penstock.connectors.spi.StopSignal;
+import io.penstock.connectors.stream.InboundMessage;
 import io.penstock.connectors.stream.Outcome;
 import io.penstock.connectors.stream.StreamWriter;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import java.util.SequencedSet;
 
 /**
  * Copies a queue into the stream at least once: a delivery is acknowledged after the stream has stored it.
+ * {@link StreamQueueCopy} copies a queue of the type stream.
  *
  * <p>A quorum queue drops a message that is returned too often, and each lost connection returns its deliveries. The connector
  * therefore never asks RabbitMQ again for a message that it still cannot store.
@@ -37,13 +39,16 @@ public final class RabbitIn implements Connector {
         int prefetch = MAX_PREFETCH;
         while (!context.stop().isRequested()) {
             try (StreamWriter<Received> writer = StreamWriter.open(context)) {
+                if (new StreamQueueCopy(context, writer).run() != StreamQueueCopy.Result.OTHER_QUEUE_TYPE) {
+                    continue;
+                }
                 Optional<Received> refused = consume(context, writer, prefetch);
                 if (refused.isPresent()) {
                     storeCopy(context, writer, refused.get());
                 }
                 prefetch = refused.isPresent() ? 1 : MAX_PREFETCH;
             } catch (ConnectorException failure) {
-                if (failure.category() != Cause.MESSAGE) {
+                if (failure.category() != Cause.MESSAGE || !failure.position().isEmpty()) {
                     throw failure;
                 }
                 if (prefetch == 1) {
@@ -103,7 +108,9 @@ public final class RabbitIn implements Connector {
                 try {
                     context.progress().lag(queue.lag());
                     if (round % ROUNDS_PER_STREAM_CHECK == 0
-                            && !writer.currentStream().equals(writer.stream())) {
+                            && !writer.currentStream()
+                                    .identity()
+                                    .equals(writer.stream().identity())) {
                         // The stream was created again, and loop detection needs its new identity.
                         break;
                     }
@@ -139,7 +146,7 @@ public final class RabbitIn implements Connector {
                 while (!writer.isIdle()) {
                     for (Outcome<Received> outcome : writer.poll(POLL_WAIT)) {
                         if (outcome instanceof Outcome.Rejected<Received> rejected) {
-                            writer.reject(rejected.message(), rejected.reason());
+                            reject(writer, rejected);
                         }
                     }
                 }
@@ -149,6 +156,13 @@ public final class RabbitIn implements Connector {
                 context.stop().await(RETRY_PAUSES.pause(failures));
             }
         }
+    }
+
+    /** A queue's messages have no identity, so the tenant skips one by the checksum of its payload. */
+    private static boolean reject(StreamWriter<Received> writer, Outcome.Rejected<Received> rejected)
+            throws InterruptedException {
+        InboundMessage message = rejected.message();
+        return writer.reject(message, rejected.reason(), message.payloadChecksum(), /* staysInSource= */ false);
     }
 
     /** The deliveries that were taken from the buffer and are not acknowledged yet. */
@@ -172,6 +186,7 @@ public final class RabbitIn implements Connector {
                         case Outcome.Stored<Received> stored -> {
                             ack(stored.token());
                             progress.copied(stored.duplicate() ? 0 : 1);
+                            progress.skipped(stored.duplicate() ? 1 : 0);
                         }
                         case Outcome.Rejected<Received> rejected -> rejections.add(rejected);
                         case Outcome.OutOfOrder<Received> _ ->
@@ -180,8 +195,12 @@ public final class RabbitIn implements Connector {
                 }
             }
             for (Outcome.Rejected<Received> rejected : rejections) {
-                writer.reject(rejected.message(), rejected.reason());
-                ack(rejected.token());
+                if (reject(writer, rejected)) {
+                    ack(rejected.token());
+                } else {
+                    queue.discard(rejected.token());
+                    unsettled.remove(rejected.token());
+                }
             }
         }
 

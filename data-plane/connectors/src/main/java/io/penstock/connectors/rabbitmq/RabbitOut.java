@@ -32,7 +32,7 @@ public final class RabbitOut implements Connector {
             channel.basicPublish(settings.exchange(), Objects.toString(settings.routingKey(), ""), null, new byte[0]);
             channel.txRollback();
             if (settings.exchange().isEmpty() && settings.routingKey() != null) {
-                channel.queueDeclarePassive(settings.routingKey());
+                connection.checkExists(own -> own.queueDeclarePassive(settings.routingKey()));
             }
         } catch (IOException | ShutdownSignalException e) {
             throw RabbitFailures.explain(e);

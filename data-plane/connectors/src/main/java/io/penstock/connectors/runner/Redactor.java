@@ -26,12 +26,17 @@ final class Redactor {
     Redactor(ConnectorSecrets secrets) {
         String path = secrets.url() == null ? null : secrets.url().replaceFirst("^[^/]*//[^/?]*", "");
         Stream<String> whole = Stream.of(
-                        secrets.password(), secrets.authorization(), secrets.url(), secrets.signingSecret())
+                        secrets.password(),
+                        secrets.authorization(),
+                        secrets.url(),
+                        secrets.signingSecret(),
+                        secrets.secondSigningSecret())
                 .filter(secret -> secret != null && !secret.isEmpty());
         Stream<String> parts = Stream.of(
                         split(secrets.authorization(), "\\s+"),
                         split(secrets.tlsKey(), "\\s+"),
                         split(secrets.signingSecret(), "_"),
+                        split(secrets.secondSigningSecret(), "_"),
                         Stream.ofNullable(path),
                         split(path, "[/?&=]"))
                 .flatMap(Function.identity())

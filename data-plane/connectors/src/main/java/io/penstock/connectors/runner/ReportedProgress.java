@@ -2,6 +2,7 @@ package io.penstock.connectors.runner;
 
 import io.penstock.connectorapi.Cause;
 import io.penstock.connectorapi.ConnectorState;
+import io.penstock.connectorapi.Positions;
 import io.penstock.connectorapi.Report;
 import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.connectors.spi.Progress;
@@ -95,6 +96,9 @@ final class ReportedProgress implements Progress {
         state = failure.kind() == ConnectorException.Kind.STALL ? ConnectorState.STALLED : ConnectorState.RETRYING;
         cause = failure.category();
         reason = redactor.reason(failure.getMessage());
+        if (!failure.position().equals(positions.getOrDefault(Positions.BLOCKED, ""))) {
+            updatePositions(Map.of(Positions.BLOCKED, failure.position()));
+        }
     }
 
     @Override

@@ -18,6 +18,7 @@ public final class ConnectorException extends RuntimeException {
 
     private final Kind kind;
     private final Cause category;
+    private final String position;
 
     /** What the runner does next. */
     public enum Kind {
@@ -29,22 +30,28 @@ public final class ConnectorException extends RuntimeException {
         FENCED
     }
 
-    private ConnectorException(Kind kind, Cause category, String reason) {
+    private ConnectorException(Kind kind, Cause category, String reason, String position) {
         super(reason);
         this.kind = kind;
         this.category = category;
+        this.position = position;
     }
 
     public static ConnectorException retry(Cause category, String reason) {
-        return new ConnectorException(Kind.RETRY, category, reason);
+        return new ConnectorException(Kind.RETRY, category, reason, "");
     }
 
     public static ConnectorException stall(Cause category, String reason) {
-        return new ConnectorException(Kind.STALL, category, reason);
+        return new ConnectorException(Kind.STALL, category, reason, "");
+    }
+
+    /** A stall that the tenant can end by skipping {@code position}. See {@link Progress#takeSkip}. */
+    public static ConnectorException stallAt(String position, Cause category, String reason) {
+        return new ConnectorException(Kind.STALL, category, reason, position);
     }
 
     public static ConnectorException fenced(String reason) {
-        return new ConnectorException(Kind.FENCED, Cause.INTERNAL, reason);
+        return new ConnectorException(Kind.FENCED, Cause.INTERNAL, reason, "");
     }
 
     /** Finds a {@code ConnectorException} among the causes, or classifies the failure by its type. */
@@ -104,5 +111,10 @@ public final class ConnectorException extends RuntimeException {
 
     public Cause category() {
         return category;
+    }
+
+    /** What the tenant can skip; empty if there is nothing. */
+    public String position() {
+        return position;
     }
 }

@@ -1,5 +1,7 @@
 package io.penstock.connectors.spi;
 
+import io.penstock.connectorapi.Positions;
+import java.util.HashMap;
 import java.util.Map;
 
 /** Receives a connector's status and keeps its positions. Thread-safe; no call blocks. */
@@ -10,7 +12,7 @@ public interface Progress {
     /** Messages reached their destination. Implies {@link #running}. */
     void copied(long messages);
 
-    /** Messages were left out because they came from this stream. */
+    /** Messages were left out as loops or repeats, or because the tenant skipped them. */
     void skipped(long messages);
 
     void deadLettered(long messages);
@@ -26,4 +28,20 @@ public interface Progress {
 
     /** Replaces all positions. The next heartbeat stores them. */
     void savePositions(Map<String, String> positions);
+
+    /** Saves some positions and keeps the others. */
+    default void updatePositions(Map<String, String> changed) {
+        Map<String, String> all = new HashMap<>(positions());
+        all.putAll(changed);
+        savePositions(all);
+    }
+
+    /** Whether the tenant has asked to skip this position. Each request is answered once. */
+    default boolean takeSkip(String position) {
+        boolean asked = position.equals(positions().get(Positions.SKIP));
+        if (asked) {
+            updatePositions(Map.of(Positions.SKIP, ""));
+        }
+        return asked;
+    }
 }

@@ -16,8 +16,11 @@ public record Header(String name, byte[] value) {
     public static final String ID = "Penstock-Id";
     public static final String SUBJECT = "Penstock-Subject";
 
-    /** Lists the identities of the streams that a message has left, separated by commas. */
+    /** Lists the streams that a message has left, separated by commas. See {@link Loops}. */
     public static final String VIA = "Penstock-Via";
+
+    /** Says where an inbound connector got a message. See {@link Loops}. */
+    public static final String ORIGIN = "Penstock-Origin";
 
     /** Carries a header that cannot travel under its own name, as percent-encoded {@code name=value}. */
     public static final String ESCAPED = "Penstock-Header";
@@ -72,8 +75,12 @@ public record Header(String name, byte[] value) {
         return headers;
     }
 
-    static Header unescape(String escaped) {
-        String[] parts = escaped.split("=", 2);
+    /** The header that this one carries, if it is {@link #ESCAPED}. */
+    Header restored() {
+        if (!name.equals(ESCAPED)) {
+            return this;
+        }
+        String[] parts = text().split("=", 2);
         return new Header(
                 new String(PercentEncoding.decode(parts[0]), UTF_8),
                 parts.length == 1 ? null : PercentEncoding.decode(parts[1]));

@@ -8,17 +8,27 @@ import io.penstock.protocol.jetstream.ProducerHeaders;
 public final class InboundMessage {
     private final String subject;
     private final byte[] payload;
+    private final Place source;
+    private final String checksum;
     private final StringBuilder headers = new StringBuilder(320);
 
     /** Header lines for de-duplication, which a dead letter does not get. */
     private String deduplication = "";
 
     private String via = "";
+    private boolean rerouted;
 
     /** @param payload null counts as empty */
-    public InboundMessage(String subject, byte[] payload) {
+    public InboundMessage(Place source, String subject, byte[] payload) {
+        this.source = source;
         this.subject = subject;
         this.payload = payload == null ? new byte[0] : payload;
+        this.checksum = Loops.checksum(this.payload);
+    }
+
+    /** Notes that the external system moved the message, as RabbitMQ does with a dead letter. */
+    public void markRerouted() {
+        rerouted = true;
     }
 
     /** Adds a header whose name the connector chose. It is escaped if NATS clients cannot read the value. */
@@ -69,21 +79,34 @@ public final class InboundMessage {
         return payload;
     }
 
-    public boolean hasVisited(String streamIdentity) {
-        return via.contains(streamIdentity);
+    public String payloadChecksum() {
+        return checksum;
     }
 
-    HeaderBlock headersFor(String stream) {
-        return new HeaderBlock("Nats-Expected-Stream: " + stream + "\r\n" + deduplication + headers);
+    /** Whether an outbound connector sent this message from that stream to its source. */
+    public boolean isEchoOf(String streamIdentity) {
+        return Loops.isEcho(via, streamIdentity, source, checksum, rerouted);
     }
 
-    HeaderBlock deadLetterHeaders(String stream, String reason) {
-        InboundMessage added = new InboundMessage(subject, null)
+    HeaderBlock headers() {
+        return new HeaderBlock(
+                deduplication + headers + Header.ORIGIN + ": " + Loops.origin(source, subject, checksum) + "\r\n");
+    }
+
+    /** @param whole false for a dead letter that has neither the payload nor the message's own headers */
+    HeaderBlock deadLetterHeaders(String stream, String reason, String position, boolean whole) {
+        InboundMessage added = new InboundMessage(source, subject, null)
                 .set("Penstock-Dead-Reason", "rejected")
                 .set("Penstock-Dead-Detail", reason)
                 .set("Penstock-Dead-Stream", stream)
-                .set("Penstock-Dead-Subject", subject);
-        return new HeaderBlock(added.headers.append(headers).toString());
+                .set("Penstock-Dead-Subject", subject)
+                .set("Penstock-Dead-Position", position);
+        if (whole) {
+            added.headers.append(headers);
+        } else {
+            added.set("Penstock-Dead-Omitted-Bytes", Integer.toString(size()));
+        }
+        return new HeaderBlock(added.headers.toString());
     }
 
     private InboundMessage append(String name, String value) {

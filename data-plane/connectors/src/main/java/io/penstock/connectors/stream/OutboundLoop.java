@@ -21,11 +21,14 @@ public final class OutboundLoop {
             while (!context.stop().isRequested()) {
                 try {
                     destination.connect();
-                    if (reader.unsettled().isEmpty()
-                            && reader.pull(batchSize, PULL_WAIT).isEmpty()) {
+                    if (reader.unsettled().isEmpty()) {
+                        reader.pull(batchSize, PULL_WAIT);
+                    }
+                    List<OutboundMessage> messages = reader.skipLoops(destination.place());
+                    if (messages.isEmpty()) {
                         context.progress().running();
                     } else {
-                        destination.send(reader);
+                        destination.send(messages, reader);
                     }
                     reader.awaitAcks();
                     failures = 0;

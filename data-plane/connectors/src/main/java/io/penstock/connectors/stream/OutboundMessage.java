@@ -12,6 +12,7 @@ import java.util.List;
 /** A message on its way from the stream to an external system. */
 public final class OutboundMessage {
     private final StreamDetails stream;
+    private final String connector;
     private final String subject;
     private final String ackSubject;
     private final byte[] payload;
@@ -24,8 +25,9 @@ public final class OutboundMessage {
     private final long time;
     private final long remaining;
 
-    OutboundMessage(StreamDetails stream, Message delivery) {
+    OutboundMessage(StreamDetails stream, String connector, Message delivery) {
         this.stream = stream;
+        this.connector = connector;
         byte[] data = delivery.getData();
         int headerBytes = RawHeaders.headerBytes(delivery.getReplyTo());
         subject = delivery.getSubject();
@@ -79,14 +81,42 @@ public final class OutboundMessage {
         return null;
     }
 
+    /** The first value of a header as the destination gets it, or null. */
+    public byte[] restoredHeader(String name) {
+        for (Header stored : Header.parse(headerBlock)) {
+            Header header = stored.restored();
+            if (header.name().equals(name)) {
+                return header.value();
+            }
+        }
+        return null;
+    }
+
+    Loops.Kind loop(Place destination) {
+        if (!headerBlock.contains(Header.ORIGIN)) {
+            return Loops.Kind.NONE;
+        }
+        String origin = "";
+        StringBuilder via = new StringBuilder();
+        for (Header stored : Header.parse(headerBlock)) {
+            if (stored.name().equals(Header.ORIGIN)) {
+                origin = stored.text();
+            } else if (stored.name().equals(Header.VIA)) {
+                via.append(stored.text());
+            }
+        }
+        return Loops.outbound(
+                origin, via.toString(), connector, destination, stream.transforms() ? null : subject, payload);
+    }
+
     /** The headers for the destination: escaped ones are restored, and subject, id and visited streams are added. */
-    public List<Header> headers() {
+    public List<Header> headers(Place destination) {
         List<Header> headers = new ArrayList<>();
         StringBuilder via = new StringBuilder();
         for (Header stored : Header.parse(headerBlock)) {
-            Header header = stored.name().equals(Header.ESCAPED) ? Header.unescape(stored.text()) : stored;
+            Header header = stored.restored();
             switch (header.name()) {
-                case Header.ID, Header.SUBJECT -> {}
+                case Header.ID, Header.SUBJECT, Header.ORIGIN -> {}
                 case Header.VIA -> via.append(header.isPlain() ? header.text() + "," : "");
                 default -> {
                     if (!stored.hasPrefix("Nats-Expected-")) {
@@ -97,7 +127,8 @@ public final class OutboundMessage {
         }
         headers.add(Header.of(Header.SUBJECT, subject));
         headers.add(Header.of(Header.ID, id()));
-        headers.add(Header.of(Header.VIA, via.append(stream.identity()).toString()));
+        via.append(Loops.viaEntry(stream.identity(), connector, destination, subject, payload));
+        headers.add(Header.of(Header.VIA, via.toString()));
         return headers;
     }
 

@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.connectorapi.Cause;
 import io.penstock.connectors.spi.ConnectorException;
+import io.penstock.protocol.Subjects;
 import java.time.Instant;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.UUID;
 
 /**
@@ -16,8 +18,18 @@ import java.util.UUID;
  * @param stored how many messages it has ever stored
  * @param held how many it still has
  * @param successor the promoted mirror that has replaced it, or null
+ * @param transforms whether it stores messages under other subjects than they were published to
  */
-public record StreamDetails(String name, String identity, boolean onDisk, long stored, long held, String successor) {
+public record StreamDetails(
+        String name,
+        String identity,
+        boolean onDisk,
+        long stored,
+        long held,
+        String successor,
+        List<String> subjects,
+        boolean transforms,
+        boolean workQueue) {
     static StreamDetails fetch(BrokerClient broker, String name) throws InterruptedException {
         return of(name, broker.call("STREAM.INFO." + name, ""));
     }
@@ -31,7 +43,17 @@ public record StreamDetails(String name, String identity, boolean onDisk, long s
                 info.at("/config/storage").asText().equals("file"),
                 info.at("/state/last_seq").asLong(),
                 info.at("/state/messages").asLong(),
-                info.at("/superseded_by/stream").textValue());
+                info.at("/superseded_by/stream").textValue(),
+                info.at("/config/subjects").valueStream().map(JsonNode::asText).toList(),
+                !info.at("/config/subject_transform").isEmpty(),
+                info.at("/config/retention").asText().equals("workqueue"));
+    }
+
+    void requireSubject(String subject) {
+        if (subjects.stream().noneMatch(pattern -> Subjects.matches(pattern, subject))) {
+            throw ConnectorException.stall(
+                    Cause.STREAM, "The stream " + name + " does not take the subject " + subject + ".");
+        }
     }
 
     void requireNoSuccessor() {

@@ -205,15 +205,44 @@ public final class StreamReader implements AutoCloseable {
         messages.forEach(message -> settle(message, ACK));
     }
 
-    /** Follows {@code on_error}: terminates the message into the dead letters, or throws to stall the connector. */
-    public void reject(OutboundMessage message, String reason) {
-        if (context.definition().onError() != Definition.OnError.DEAD_LETTER) {
-            throw ConnectorException.stall(
-                    Cause.MESSAGE, "Message " + message.key().sequence() + " cannot be delivered: " + reason + ".");
+    /** Acknowledges the unsettled messages that would loop if they went to {@code destination}, and returns the others. */
+    public List<OutboundMessage> skipLoops(Place destination) {
+        List<OutboundMessage> others = new ArrayList<>(unsettled.size());
+        for (OutboundMessage message : unsettled()) {
+            Loops.Kind loop = message.loop(destination);
+            if (loop == Loops.Kind.NONE) {
+                others.add(message);
+            } else if (loop == Loops.Kind.ORIGIN || !stream.workQueue()) {
+                skip(message);
+            } else if (others.isEmpty()) {
+                // A work queue would delete the only copy.
+                reject(message, "it would loop, so leave its subject out of filter_subjects");
+            } else {
+                break;
+            }
         }
-        settle(message, ("+TERM " + reason).getBytes(UTF_8));
-        deadLettersMayWait = true;
-        context.progress().deadLettered(1);
+        return others;
+    }
+
+    /** Follows {@code on_error}: terminates the message into the dead letters, or throws until the tenant skips it. */
+    public void reject(OutboundMessage message, String reason) {
+        if (context.definition().onError() == Definition.OnError.DEAD_LETTER) {
+            settle(message, ("+TERM " + reason).getBytes(UTF_8));
+            deadLettersMayWait = true;
+            context.progress().deadLettered(1);
+        } else if (context.progress().takeSkip(message.id())) {
+            skip(message);
+        } else {
+            throw ConnectorException.stallAt(
+                    message.id(),
+                    Cause.MESSAGE,
+                    "Message " + message.key().sequence() + " cannot be delivered: " + reason + ".");
+        }
+    }
+
+    private void skip(OutboundMessage message) {
+        settle(message, ACK);
+        context.progress().skipped(1);
     }
 
     /** Returns once the broker has stored every acknowledgement and rejection. */
@@ -264,7 +293,7 @@ public final class StreamReader implements AutoCloseable {
             if (received == null) {
                 throw BrokerClient.unavailable();
             } else if (isDelivery(received)) {
-                messages.add(new OutboundMessage(stream, received));
+                messages.add(new OutboundMessage(stream, context.id(), received));
                 bytes += messages.getLast().size();
             } else if (broker.requestId(received) != id) {
                 confirm(received);

@@ -22,7 +22,7 @@ import java.util.Set;
 
 /**
  * Publishes a bounded window of messages into the connector's stream, and returns the answers in publishing order. It
- * counts dead letters; the caller counts copied and skipped messages. Owned by the connector's thread.
+ * counts rejected messages; the caller counts the others. Owned by the connector's thread.
  *
  * @param <T> identifies a message to the caller
  */
@@ -42,8 +42,13 @@ public final class StreamWriter<T> implements AutoCloseable {
     private long nextId;
     private long lastActivity;
 
+    /** Set until the stream is known to take the next subject. Otherwise each retry could add a copy to another stream. */
+    private boolean checkSubject = true;
+
     /** The last parsed answer for a newly stored message. Most answers differ from it only in the sequence. */
     private byte[] usualAnswer;
+
+    private record Refusal(String description, boolean permanent) {}
 
     private static final class Publish<T> {
         final InboundMessage message;
@@ -99,7 +104,7 @@ public final class StreamWriter<T> implements AutoCloseable {
 
     /** Whether the message came from this stream, so that storing it would close a loop. */
     public boolean isLoop(InboundMessage message) {
-        return message.hasVisited(stream.identity());
+        return message.isEchoOf(stream.identity());
     }
 
     public boolean isIdle() {
@@ -113,18 +118,22 @@ public final class StreamWriter<T> implements AutoCloseable {
     }
 
     /** Sends a message for which there is room. After an exception the window is empty. */
-    public void publish(InboundMessage message, T token) {
+    public void publish(InboundMessage message, T token) throws InterruptedException {
         if (!hasRoom(message)) {
             throw new IllegalStateException("the window is full");
         }
         if (isIdle()) {
+            if (checkSubject) {
+                currentStream().requireSubject(message.subject());
+                checkSubject = false;
+            }
             lastActivity = System.nanoTime();
         }
         Publish<T> publish = new Publish<>(message, token);
         long id = nextId++;
         window.put(id, publish);
         windowBytes += message.size();
-        HeaderBlock headers = message.headersFor(stream.name());
+        HeaderBlock headers = message.headers();
         if (isTooLarge(message, headers)) {
             publish.outcome = new Outcome.Rejected<>(
                     token,
@@ -167,25 +176,46 @@ public final class StreamWriter<T> implements AutoCloseable {
         return outcomes;
     }
 
-    /** Follows {@code on_error}: returns once the message is stored as a dead letter, or throws to stall the connector. */
-    public void reject(InboundMessage message, String reason) throws InterruptedException {
+    /**
+     * Follows {@code on_error} for a message that the stream refused, or throws to stall the connector.
+     *
+     * @param position names the message in its source
+     * @param staysInSource whether the source keeps the message, so that a dead letter may leave out a large payload
+     * @return true if the message is now a dead letter, and false if the tenant has skipped it
+     */
+    public boolean reject(InboundMessage message, String reason, String position, boolean staysInSource)
+            throws InterruptedException {
         String problem = "A message for " + message.subject() + " cannot be stored: " + reason + ".";
-        if (context.definition().onError() != Definition.OnError.DEAD_LETTER) {
-            throw ConnectorException.stall(Cause.MESSAGE, problem);
+        if (context.definition().onError() == Definition.OnError.DEAD_LETTER) {
+            HeaderBlock headers = message.deadLetterHeaders(stream.name(), reason, position, /* whole= */ true);
+            Optional<Refusal> refusal = isTooLarge(message, headers)
+                    ? Optional.of(new Refusal("it is too large", true))
+                    : storeDeadLetter(headers, message.payload());
+            if (staysInSource && refusal.filter(Refusal::permanent).isPresent()) {
+                refusal = storeDeadLetter(
+                        message.deadLetterHeaders(stream.name(), reason, position, /* whole= */ false), new byte[0]);
+            }
+            if (refusal.isEmpty()) {
+                context.progress().deadLettered(1);
+                return true;
+            }
+            problem += " Its dead letter was refused: " + refusal.get().description() + ".";
         }
-        HeaderBlock headers = message.deadLetterHeaders(stream.name(), reason);
-        if (isTooLarge(message, headers)) {
-            throw ConnectorException.stall(Cause.MESSAGE, problem + " It is too large for a dead letter.");
+        if (!context.progress().takeSkip(position)) {
+            throw ConnectorException.stallAt(position, Cause.MESSAGE, problem);
         }
+        context.progress().skipped(1);
+        return false;
+    }
+
+    private Optional<Refusal> storeDeadLetter(HeaderBlock headers, byte[] payload) throws InterruptedException {
         String subject = context.definition().deadLetterSubject();
-        JsonNode answer = BrokerClient.json(broker.request(subject, headers, message.payload()));
-        if (answer.has("error") || !answer.has("stream")) {
-            throw ConnectorException.stall(
-                    Cause.MESSAGE,
-                    problem + " Its dead letter was refused: "
-                            + answer.at("/error/description").asText("no stream takes " + subject) + ".");
-        }
-        context.progress().deadLettered(1);
+        JsonNode answer = BrokerClient.json(broker.request(subject, headers, payload));
+        return answer.has("stream") && !answer.has("error")
+                ? Optional.empty()
+                : Optional.of(new Refusal(
+                        answer.at("/error/description").asText("no stream takes " + subject),
+                        PERMANENT_ERRORS.contains(answer.at("/error/err_code").asInt())));
     }
 
     private boolean isTooLarge(InboundMessage message, HeaderBlock headers) {
@@ -222,6 +252,12 @@ public final class StreamWriter<T> implements AutoCloseable {
             publish.outcome =
                     new Outcome.Stored<>(publish.token, answer.path("duplicate").asBoolean());
             usualAnswer = answer.has("duplicate") ? usualAnswer : body;
+        } else if (answer.has("seq") && !answer.path("stream").asText(stream.name()).equals(stream.name())) {
+            checkSubject = true;
+            publish.failure = ConnectorException.stall(
+                    Cause.STREAM,
+                    "The stream " + answer.path("stream").asText() + " now takes the subject "
+                            + publish.message.subject() + ".");
         } else if (code == OwnError.PRODUCER_OUT_OF_ORDER.code()) {
             publish.outcome = new Outcome.OutOfOrder<>(publish.token, publish.message);
         } else if (PERMANENT_ERRORS.contains(code)) {

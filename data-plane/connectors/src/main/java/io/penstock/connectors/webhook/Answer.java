@@ -26,6 +26,16 @@ record Answer(int status, String retryAfter) {
         return status == 400 || status == 413 || status == 415 || status == 422 || status == 431;
     }
 
+    /** Whether the answer may be about the connector's settings. Many receivers answer 400 to a wrong signature. */
+    boolean mayRejectEveryMessage() {
+        return status == 400 || status == 415;
+    }
+
+    /** What to check if the endpoint gives this answer to every message. */
+    String advice() {
+        return status == 400 ? "the signing secret and webhook.content_type" : "webhook.content_type";
+    }
+
     ConnectorException failure() {
         String reason = "The endpoint answered " + status + ".";
         return switch (status) {

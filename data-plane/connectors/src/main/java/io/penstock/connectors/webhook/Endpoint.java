@@ -26,11 +26,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 
 /** Posts signed requests to an address that the network guard has checked. It keeps connections and follows no redirect. */
 final class Endpoint implements AutoCloseable {
@@ -51,14 +53,18 @@ final class Endpoint implements AutoCloseable {
 
     private final Remote remote;
     private final WebhookUrl url;
-    private final byte[] signingKey;
+    private final List<byte[]> signingKeys;
     private final HttpClientAgent client;
     private InetAddress address;
 
     Endpoint(Remote remote) {
         this.remote = remote;
         url = WebhookUrl.parse(remote.secrets().url());
-        signingKey = Base64.getDecoder().decode(remote.secrets().signingSecret().substring("whsec_".length()));
+        signingKeys = Stream.of(
+                        remote.secrets().signingSecret(), remote.secrets().secondSigningSecret())
+                .filter(Objects::nonNull)
+                .map(secret -> Base64.getDecoder().decode(secret.substring("whsec_".length())))
+                .toList();
         HttpClientOptions options = new HttpClientOptions()
                 .setConnectTimeout(CONNECT_TIMEOUT_MILLIS)
                 .setKeepAliveTimeout(KEEP_ALIVE_SECONDS)
@@ -70,9 +76,12 @@ final class Endpoint implements AutoCloseable {
                 options.setKeyCertOptions(KeyCertOptions.wrap(tls.keys()));
             }
         }
-        client = VERTX.createHttpClient(
-                options,
-                new PoolOptions().setHttp1MaxSize(remote.definition().webhook().concurrency()));
+        client = VERTX.httpClientBuilder()
+                .with(options)
+                .with(new PoolOptions()
+                        .setHttp1MaxSize(remote.definition().webhook().concurrency()))
+                .withConnectHandler(InterimResponses::install)
+                .build();
     }
 
     /** Resolves the host, and picks the first address that accepts a connection for the following posts. */
@@ -105,7 +114,7 @@ final class Endpoint implements AutoCloseable {
                 .putHeader("Host", url.authority())
                 .putHeader("User-Agent", "Penstock");
         headers.forEach(header -> options.addHeader(header.name(), header.text()));
-        WebhookSignature.headers(signingKey, id, Instant.now(), body).forEach(options::putHeader);
+        WebhookSignature.headers(signingKeys, id, Instant.now(), body).forEach(options::putHeader);
         if (remote.secrets().authorization() != null) {
             options.putHeader("Authorization", remote.secrets().authorization());
         }

@@ -1,10 +1,13 @@
 package io.penstock.connectors.webhook;
 
+import io.penstock.connectorapi.Cause;
 import io.penstock.connectors.spi.Connector;
 import io.penstock.connectors.spi.ConnectorContext;
+import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.connectors.spi.Remote;
 import io.penstock.connectors.stream.Header;
 import io.penstock.connectors.stream.OutboundLoop;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
@@ -23,19 +26,36 @@ public final class WebhookOut implements Connector {
         }
     }
 
-    /** Posts an empty, signed request. An endpoint that only objects to the body passes. */
+    /**
+     * Posts an empty, signed request. After a 400 it tries an empty JSON object, since receivers give that answer both
+     * to a wrong signature and to a body that they cannot parse.
+     */
     @Override
     public void test(Remote remote) throws InterruptedException {
         try (Endpoint endpoint = new Endpoint(remote)) {
             endpoint.locate();
-            Answer answer = endpoint.post(
-                            "test-" + UUID.randomUUID(), List.of(Header.of("Penstock-Test", "true")), new byte[0])
-                    .get();
+            Answer answer = postTest(endpoint, WebhookSender.defaultContentType(remote.definition()), "");
+            if (answer.status() == 400) {
+                answer = postTest(endpoint, Header.of(Header.CONTENT_TYPE, "application/json"), "{}");
+            }
+            if (answer.status() == 400) {
+                throw ConnectorException.stall(
+                        Cause.LOGIN,
+                        "The endpoint answered 400, as many do to a wrong signature. Check the signing secret. If it is"
+                                + " right, have the endpoint answer 2xx to a signed request with Penstock-Test: true.");
+            }
             if (!answer.isSuccess() && !answer.rejectsMessage()) {
                 throw answer.failure();
             }
         } catch (ExecutionException e) {
             throw Endpoint.explain(e);
         }
+    }
+
+    private static Answer postTest(Endpoint endpoint, Header contentType, String body)
+            throws InterruptedException, ExecutionException {
+        List<Header> headers = List.of(Header.of("Penstock-Test", "true"), contentType);
+        return endpoint.post("test-" + UUID.randomUUID(), headers, body.getBytes(StandardCharsets.UTF_8))
+                .get();
     }
 }

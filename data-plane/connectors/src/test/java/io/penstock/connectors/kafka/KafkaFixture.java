@@ -51,6 +51,7 @@ abstract class KafkaFixture {
     String password;
     String tlsKey;
     String key = "subject";
+    Integer maxRequestBytes;
     Definition.Start start = Definition.Start.ALL;
     Definition.Guarantee guarantee = Definition.Guarantee.EXACTLY_ONCE;
 
@@ -87,8 +88,9 @@ abstract class KafkaFixture {
     }
 
     Remote remote(ConnectorType type) {
-        Remote base = stream.remote(type, null, null, new ConnectorSecrets(password, tlsKey, null, null, null));
-        Definition.Kafka kafka = new Definition.Kafka(bootstrap, topicName, mechanism, username, key, guarantee);
+        Remote base = stream.remote(type, null, null, new ConnectorSecrets(password, tlsKey, null, null, null, null));
+        Definition.Kafka kafka =
+                new Definition.Kafka(bootstrap, topicName, mechanism, username, key, guarantee, maxRequestBytes);
         Definition definition = new Definition(
                 type,
                 stream.name,

@@ -121,7 +121,7 @@ class KafkaInTest extends KafkaFixture {
     }
 
     @Test
-    void aTombstoneAndBinaryHeadersSurviveARoundTripThatDoesNotLoop() throws Exception {
+    void aTombstoneAndBinaryHeadersSurviveTheWayToAnotherTopic() throws Exception {
         long time = Instant.now().minusSeconds(60).toEpochMilli();
         byte[] binary = {0, -1, '\r', '\n'};
         ProducerRecord<byte[], byte[]> sent = new ProducerRecord<>(topic.name, 1, time, binary, (byte[]) null);
@@ -132,28 +132,126 @@ class KafkaInTest extends KafkaFixture {
         try (Producer<byte[], byte[]> producer = topic.producer(Map.of())) {
             producer.send(sent).get();
         }
-        key = "original";
         runIn();
-        runOut(new KafkaOut());
-        await(() -> stream.progress.skipped.get() == 1);
         assertThat(stored(1)).containsExactly("");
         MessageInfo message = stream.message(stream.name, 1);
         assertThat(message.getSubject()).isEqualTo(stream.name + ".1");
         assertThat(Stream.of("Topic", "Partition", "Offset", "Timestamp", "Key", "Tombstone")
                         .map(name -> message.getHeaders().getFirst("Penstock-Kafka-" + name)))
                 .containsExactly(topic.name, "1", "0", Long.toString(time), "AP8NCg==", "true");
-        List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
-        try (Consumer<byte[], byte[]> consumer = topic.consumer()) {
-            await(() -> {
-                consumer.poll(Duration.ofMillis(100)).forEach(records::add);
-                return records.size() == 2;
-            });
+        try (TestingTopic target = copyTo(Map.of())) {
+            ConsumerRecord<byte[], byte[]> copy = read(target, 1).getFirst();
+            assertThat(copy.key()).isEqualTo(binary);
+            assertThat(copy.value()).isNull();
+            assertThat(copy.headers()).containsAll(sent.headers());
         }
-        assertThat(records).allSatisfy(record -> {
-            assertThat(record.key()).isEqualTo(binary);
-            assertThat(record.value()).isNull();
-            assertThat(record.headers()).containsAll(sent.headers());
-        });
+    }
+
+    @Test
+    void anOldRecordWithEmptyPartsReachesATopicThatRefusesOldTimestamps() throws Exception {
+        byte[] empty = {};
+        ProducerRecord<byte[], byte[]> sent = new ProducerRecord<>(topic.name, 0, 0L, empty, empty);
+        sent.headers().add("", empty).add("", null).add("empty", empty);
+        try (Producer<byte[], byte[]> producer = topic.producer(Map.of())) {
+            producer.send(sent).get();
+        }
+        runIn();
+        try (TestingTopic target = copyTo(Map.of("message.timestamp.before.max.ms", "3600000"))) {
+            ConsumerRecord<byte[], byte[]> copy = read(target, 1).getFirst();
+            assertThat(copy.key()).isEmpty();
+            assertThat(copy.value()).isEmpty();
+            assertThat(copy.headers()).containsAll(sent.headers());
+        }
+    }
+
+    @Test
+    void aTwoWayBridgeRepeatsNothingOnEitherSide() throws Exception {
+        topic.send(0, List.of("foreign"));
+        publish(List.of("own"));
+        runIn();
+        runOut(new KafkaOut());
+        await(() -> stream.progress.skipped.get() == 2);
+        assertThat(written("%s")).containsExactlyInAnyOrder("foreign", "own");
+        assertThat(stored(2)).containsExactly("own", "foreign");
+    }
+
+    @Test
+    void storesAnAnswerThatKeptTheHeadersAndDoesNotSendItRoundAgain() throws Exception {
+        publish(List.of("job"));
+        runIn();
+        try (TestingTopic jobs = copyTo(Map.of());
+                Producer<byte[], byte[]> service = topic.producer(Map.of())) {
+            var headers = read(jobs, 1).getFirst().headers();
+            service.send(new ProducerRecord<>(topic.name, 0, (byte[]) null, "result".getBytes(UTF_8), headers))
+                    .get();
+            assertThat(stored(2)).containsExactly("job", "result");
+            await(() -> stream.progress.skipped.get() == 1);
+            stream.awaitDrained();
+            assertThat(stream.progress.copied).hasValue(2);
+        }
+    }
+
+    @Test
+    void oneRecordIsSkippedOrSetAsideWithoutItsPayload() throws Exception {
+        stream.limit("'max_msg_size':1000,");
+        stream.limitDeadLetters("'max_msg_size':1000,");
+        topic.send(0, List.of(TOO_LARGE, "0", TOO_LARGE, "1"));
+        stream.skip(runIn().failure());
+        assertThat(runIn().failure().position()).isEqualTo("0:2");
+        assertThat(stream.progress.skipped).hasValue(1);
+
+        stream.onError = Definition.OnError.DEAD_LETTER;
+        runIn();
+        assertThat(stored(2)).containsExactly("0", "1");
+        assertThat(stream.message(stream.deadLetters(), 1).getHeaders().getFirst("Penstock-Dead-Position"))
+                .isEqualTo("0:2");
+    }
+
+    @Test
+    void deletedRecordsAreReportedOnlyIfTheStreamLacksThemAndASkipRepeatsNothing() throws Exception {
+        topic.send(0, numbers(0, 2));
+        topic.send(1, numbers(2, 4));
+        Run first = runIn();
+        stored(4);
+        first.finish();
+        // Release 0.3.0 lost the last positions at a pause, and then marked the partition.
+        stream.progress.updatePositions(Map.of("0", "0", "1", "0", "lost", "0"));
+        deleteBefore(2);
+        topic.send(0, numbers(4, 5));
+        Run second = runIn();
+        stored(5);
+        second.finish();
+
+        topic.send(0, List.of("deleted", "5"));
+        deleteBefore(4);
+        ConnectorException lost = runIn().failure();
+        assertThat(lost).hasMessageContaining("partition 0 from offset 3");
+        stream.skip(lost);
+        runIn();
+        await(() -> "5".equals(stream.progress.positions().get("0")) && stream.progress.lag == 0);
+        assertThat(stored(6)).containsExactlyInAnyOrderElementsOf(numbers(0, 6));
+    }
+
+    @Test
+    void aTruncatedPartitionContinuesAtItsEndAfterASkip() throws Exception {
+        topic.send(0, numbers(0, 2));
+        Run first = runIn();
+        stored(2);
+        first.finish();
+        stream.progress.updatePositions(Map.of("0", "9"));
+        assertThat(runIn().failure()).hasMessageContaining("no longer has offset 9");
+        topic.send(0, numbers(2, 12));
+        stream.skip(runIn().failure());
+        runIn();
+        assertThat(stored(12)).isEqualTo(numbers(0, 12));
+    }
+
+    @Test
+    void continuesWhenAnUpgradeGivesTheTopicAnId() throws Exception {
+        stream.progress.savePositions(Map.of("topic_id", topic.name, "0", "1"));
+        topic.send(0, numbers(0, 3));
+        runIn();
+        assertThat(stored(2)).containsExactly("1", "2");
     }
 
     @Test
@@ -222,12 +320,9 @@ class KafkaInTest extends KafkaFixture {
         stored(1);
         first.finish();
         topic.send(0, List.of("deleted"));
-        topic.admin
-                .deleteRecords(Map.of(new TopicPartition(topic.name, 0), RecordsToDelete.beforeOffset(1)))
-                .all()
-                .get();
+        deleteBefore(1);
         assertThat(runIn().failure())
-                .hasMessageContaining("Partition 0")
+                .hasMessageContaining("partition 0")
                 .returns(Cause.POSITION_LOST, ConnectorException::category);
 
         stream.progress.savePositions(Map.of());
@@ -247,5 +342,32 @@ class KafkaInTest extends KafkaFixture {
         topic.admin.deleteTopics(List.of(topic.name)).all().get();
         topic.create(3, Map.of());
         assertThat(runIn().failure()).hasMessageContaining("another topic");
+    }
+
+    private void deleteBefore(long offset) throws Exception {
+        topic.admin
+                .deleteRecords(Map.of(new TopicPartition(topic.name, 0), RecordsToDelete.beforeOffset(offset)))
+                .all()
+                .get();
+    }
+
+    /** Copies the stream to a new topic, with the original keys. */
+    private TestingTopic copyTo(Map<String, String> settings) throws Exception {
+        topicName = topic.name + "-target";
+        key = "original";
+        TestingTopic target = new TestingTopic(servers.kafka, topicName, 1, settings);
+        runOut(new KafkaOut());
+        return target;
+    }
+
+    private List<ConsumerRecord<byte[], byte[]>> read(TestingTopic source, int count) throws Exception {
+        List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
+        try (Consumer<byte[], byte[]> consumer = source.consumer()) {
+            await(() -> {
+                consumer.poll(Duration.ofMillis(100)).forEach(records::add);
+                return records.size() >= count;
+            });
+        }
+        return records;
     }
 }

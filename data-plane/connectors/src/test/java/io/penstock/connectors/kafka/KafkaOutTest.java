@@ -2,6 +2,7 @@ package io.penstock.connectors.kafka;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.nats.client.Connection;
 import io.penstock.connectorapi.Cause;
@@ -128,6 +129,9 @@ class KafkaOutTest extends KafkaFixture {
         topic.close();
         topicName += "-compacted";
         topic = new TestingTopic(servers.kafka, topicName, 1, Map.of("cleanup.policy", "compact"));
+        key = "none";
+        assertThatThrownBy(() -> new KafkaOut().test(remote(ConnectorType.KAFKA_OUT)))
+                .hasMessageContaining("compacted");
         key = "header:Key";
         stream.publish("a", "before", "Key: 1");
         stream.publish("a", "no key");
@@ -137,6 +141,31 @@ class KafkaOutTest extends KafkaFixture {
         assertThat(stream.consumer("ack_floor/stream_seq")).isEqualTo(1);
         stream.call("STREAM.MSG.DELETE." + stream.name, "{'seq':2}");
         assertThat(written("%k %s")).containsExactly("1 before", "2 after");
+    }
+
+    @Test
+    void worksOffABacklogWithinTheLargestRequestAndSetsALargerMessageAside() throws Exception {
+        topic.close();
+        topicName += "-wide";
+        topic = new TestingTopic(servers.kafka, topicName, 8, Map.of());
+        guarantee = Definition.Guarantee.AT_LEAST_ONCE;
+        maxRequestBytes = 1_046_528;
+        stream.onError = Definition.OnError.DEAD_LETTER;
+        Connection nats = stream.context(remote(ConnectorType.KAFKA_OUT)).nats();
+        numbers(0, 700).forEach(number -> nats.publish(stream.name + "." + number, new byte[10_000]));
+        await(() -> stream.count(stream.name) == 700);
+        stream.publish("a", "x".repeat(1_046_500));
+        runOut(new KafkaOut());
+        assertThat(written("%k")).hasSize(700).doesNotHaveDuplicates();
+        assertThat(stream.message(stream.deadLetters(), 1).getData()).hasSize(1_046_500);
+    }
+
+    @Test
+    void takesTheKeyFromAnEscapedHeader() throws Exception {
+        key = "header:City";
+        stream.publish("a", "", "Penstock-Header: City=K%C3%B6ln");
+        runOut(new KafkaOut());
+        assertThat(written("%k")).containsExactly("Köln");
     }
 
     @ParameterizedTest

@@ -86,6 +86,8 @@ final class TestingServers implements AutoCloseable {
                 authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer
                 super.users=User:ANONYMOUS;User:CN=peer.test;User:scram;User:worker
                 auto.create.topics.enable=false
+                # The limit of Azure Event Hubs.
+                socket.request.max.bytes=1046528
                 """.formatted(
                         Listener.join(listener -> "://127.0.0.1:" + listener.port),
                         Listener.join(listener -> "://" + listener.advertised + ":" + listener.port),

@@ -69,7 +69,7 @@ final class RabbitAndWebhookLoad implements AutoCloseable {
                     new Definition.Tls(false, null, null),
                     null,
                     queues,
-                    new Definition.Webhook(origin, 4));
+                    new Definition.Webhook(origin, 4, null));
             brokers.createStream(name);
             if (!type.inbound()) {
                 brokers.createConsumer(name, definition);
@@ -78,7 +78,7 @@ final class RabbitAndWebhookLoad implements AutoCloseable {
                     name,
                     "account",
                     definition,
-                    new ConnectorSecrets("guest", null, null, origin + "/", WebhookSignature.secret(new byte[32])));
+                    new ConnectorSecrets("guest", null, null, origin + "/", WebhookSignature.secret(new byte[32]), null));
         }
     }
 

@@ -6,114 +6,44 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.rabbitmq.client.AMQP;
-import com.rabbitmq.client.Channel;
-import com.rabbitmq.client.Connection;
-import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.LongString;
 import io.nats.client.api.MessageInfo;
 import io.penstock.connectorapi.Cause;
-import io.penstock.connectorapi.ConnectorSecrets;
 import io.penstock.connectorapi.ConnectorType;
 import io.penstock.connectorapi.Definition;
+import io.penstock.connectors.spi.ConnectorException;
 import io.penstock.connectors.spi.Remote;
 import io.penstock.connectors.spi.StopSignal;
-import io.penstock.connectors.stream.TestingCertificate;
-import io.penstock.connectors.stream.TestingStream;
-import io.penstock.testkit.RabbitProcess;
-import io.penstock.testkit.ServerProcess;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Date;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AutoClose;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.io.TempDir;
 
 @Tag("connectors")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class RabbitTest {
-    private static final String DEFINITIONS = """
-            {"vhosts": [{"name": "/"}],
-             "users": [{"name": "app", "password": "hidden", "tags": ""}, {"name": "idle", "password": "hidden", "tags": ""}],
-             "permissions": [{"user": "app", "vhost": "/", "configure": ".*", "read": ".*", "write": ".*"},
-                             {"user": "idle", "vhost": "/", "configure": "", "read": "", "write": ""}]}
-            """;
-
-    private static int tlsPort;
-    private static TestingCertificate certificate;
-
-    @AutoClose
-    private static RabbitProcess rabbit;
-
-    @AutoClose
-    private static ServerProcess broker;
-
-    @AutoClose
-    private TestingStream stream;
-
-    @AutoClose("abort")
-    private Connection connection;
-
-    private Channel channel;
-
-    /** Of the test's queue, and of the topic exchange that routes everything to it. */
-    private String name;
-
-    private List<String> hosts;
-    private String vhost = "/";
-    private String user = "app";
-    private boolean deduplicate;
-
-    @BeforeAll
-    static void startServers(@TempDir Path folder) throws Exception {
-        broker = TestingStream.startBroker(folder.resolve("broker"));
-        certificate = TestingCertificate.create(folder);
-        tlsPort = ServerProcess.freePort();
-        rabbit = RabbitProcess.start(
-                folder.resolve("rabbit"),
-                String.join(
-                        "\n",
-                        "load_definitions = " + Files.writeString(folder.resolve("definitions.json"), DEFINITIONS),
-                        "listeners.ssl.1 = 127.0.0.1:" + tlsPort,
-                        "ssl_options.certfile = "
-                                + Files.writeString(folder.resolve("peer.pem"), certificate.certificate()),
-                        "ssl_options.keyfile = " + Files.writeString(folder.resolve("peer.key"), certificate.key())));
-    }
-
-    @BeforeEach
-    void declare() throws Exception {
-        stream = new TestingStream(broker);
-        name = stream.name;
-        hosts = List.of("peer.test:" + rabbit.port());
-        connect();
-        channel.queueDeclare(name, true, false, false, null);
-        channel.exchangeDeclare(name, "topic", true);
-        channel.queueBind(name, name, "#");
-    }
-
+class RabbitTest extends RabbitFixture {
     @Test
-    void mapsAMessageInAndOutAgainWithoutLooping() throws Exception {
-        String witness = channel.queueDeclare().getQueue();
-        channel.queueBind(witness, name, name + ".#");
+    void mapsAMessageInAndOutAgain() throws Exception {
+        String witness = sendToAnotherExchange(null);
         byte[] binary = {0, -1, '\n'};
         AMQP.BasicProperties sent = new AMQP.BasicProperties.Builder()
                 .contentType("text/plain")
@@ -127,8 +57,7 @@ class RabbitTest {
         channel.basicPublish(name, "a b..*.ü", sent, binary);
         runIn();
         runOut();
-        await(() -> stream.progress.skipped.get() == 1);
-        stream.awaitDrained();
+        await(() -> channel.messageCount(witness) == 1);
 
         assertThat(stream.count(name)).isEqualTo(1);
         MessageInfo stored = stream.message(name, 1);
@@ -145,6 +74,180 @@ class RabbitTest {
                         .userId(null)
                         .deliveryMode(2)
                         .build());
+    }
+
+    @Test
+    void aTwoWayBridgeRepeatsNothingOnEitherSide() throws Exception {
+        String witness = channel.queueDeclare().getQueue();
+        channel.queueBind(witness, name, "#");
+        channel.basicPublish(name, "a", null, "foreign".getBytes(UTF_8));
+        stream.publish("a", "own");
+        runIn();
+        runOut();
+        await(() -> stream.progress.skipped.get() == 2);
+        assertThat(dequeue(witness)).containsExactlyInAnyOrder("foreign", "own");
+        assertThat(stream.count(name)).isEqualTo(2);
+    }
+
+    @Test
+    void storesItsOwnMessageFromADeadLetterQueueAndCanSendItAgain() throws Exception {
+        String jobs = sendToAnotherExchange(Map.of("x-dead-letter-exchange", name));
+        stream.publish("job", "work");
+        runIn();
+        runOut();
+        await(() -> channel.messageCount(jobs) == 1);
+        channel.basicReject(channel.basicGet(jobs, false).getEnvelope().getDeliveryTag(), false);
+        MessageInfo letter = stream.message(name, 2);
+        assertThat(letter.getHeaders().getFirst("x-death")).contains("\"reason\":\"rejected\"");
+        await(() -> stream.progress.skipped.get() == 1);
+
+        List<String> kept = new ArrayList<>();
+        letter.getHeaders().forEach((header, values) -> kept.add(header + ": " + values.getFirst()));
+        stream.publish("job", "work", kept.toArray(String[]::new));
+        await(() -> channel.messageCount(jobs) == 1);
+        channel.basicReject(channel.basicGet(jobs, false).getEnvelope().getDeliveryTag(), false);
+        assertThat(stream.message(name, 4).getData()).asString(UTF_8).isEqualTo("work");
+    }
+
+    @Test
+    void oddHeaderValuesAndEmptyPropertiesPassBothWays() throws Exception {
+        String witness = sendToAnotherExchange(null);
+        Map<String, Object> table = new HashMap<>(Map.of("negative", -1, "float", 1.5f, "list", List.of(Double.MAX_VALUE)));
+        table.put("void", null);
+        table.put("", "");
+        Date inMillis = Date.from(Instant.ofEpochSecond(1_700_000_000_000L));
+        AMQP.BasicProperties sent = new AMQP.BasicProperties.Builder()
+                .headers(table)
+                .timestamp(inMillis)
+                .correlationId("")
+                .build();
+        channel.basicPublish(name, "", sent, new byte[0]);
+        runIn();
+        runOut();
+        await(() -> channel.messageCount(witness) == 1);
+        AMQP.BasicProperties copy = channel.basicGet(witness, true).getProps();
+        assertThat(copy.getTimestamp()).isEqualTo(inMillis);
+        assertThat(copy.getCorrelationId()).isEmpty();
+        assertThat(copy.getHeaders()).containsEntry("void", null).containsKey("");
+        assertThat(Stream.of("negative", "float", "list")
+                        .map(header -> copy.getHeaders().get(header).toString()))
+                .containsExactly("-1", "1.5", "[1.7976931348623157E308]");
+    }
+
+    @Test
+    void aStreamQueueIsCopiedOnceAcrossPausesAndAStalePosition() throws Exception {
+        redeclareQueue(Map.of("x-queue-type", "stream"));
+        enqueue(1, 2);
+        copyUntil(2);
+        Map<String, String> stale = stream.progress.positions();
+        enqueue(3);
+        channel.basicPublish(
+                "",
+                name,
+                new AMQP.BasicProperties.Builder()
+                        .headers(Map.of("x-stream-offset", "0"))
+                        .build(),
+                new byte[4]);
+        copyUntil(4);
+        stream.progress.savePositions(stale);
+        enqueue(IntStream.rangeClosed(5, 1_200).toArray());
+        copyUntil(1_200);
+        assertThat(stream.count(name)).isEqualTo(1_200);
+        assertThat(stream.message(name, 1_200).getData()).hasSize(1_200);
+
+        stream.progress.savePositions(stale);
+        redeclareQueue(Map.of("x-queue-type", "stream"));
+        enqueue(7, 8, 9);
+        runIn();
+        assertThat(stream.awaitFailure(Cause.POSITION_LOST)).hasMessageContaining("created again");
+    }
+
+    @Test
+    void aStreamQueueSkipsARefusedAndAnOversizedMessage() throws Exception {
+        redeclareQueue(Map.of("x-queue-type", "stream"));
+        stream.limit("'max_msg_size':500,");
+        enqueue(1, 1_000, 2, RabbitConnection.MAX_BODY_BYTES + 1, 3);
+        runIn();
+        for (String position : List.of("1", "3")) {
+            await(() -> stream.progress.failure.position().equals(position));
+            stream.skip(stream.progress.failure);
+        }
+        assertThat(stream.message(name, 3).getData()).hasSize(3);
+        assertThat(stream.progress.skipped).hasValue(2);
+    }
+
+    @Test
+    void aStreamQueueReportsWhatItsRetentionDeleted() throws Exception {
+        redeclareQueue(
+                Map.of("x-queue-type", "stream", "x-max-length-bytes", 2_000, "x-stream-max-segment-size-bytes", 500));
+        enqueue(1);
+        copyUntil(1);
+        for (int i = 0; i < 20; i++) {
+            enqueue(1_000);
+        }
+        enqueue(2);
+        await(() -> oldestOffset() > 10);
+        runIn();
+        ConnectorException lost = stream.awaitFailure(Cause.POSITION_LOST);
+        assertThat(lost).hasMessageContaining("deleted the offsets 1 to");
+        stream.skip(lost);
+        await(() -> stream.message(name, stream.count(name)).getData().length == 2);
+    }
+
+    @Test
+    void aStreamQueueReportsThatRetentionOvertookTheConnector() throws Exception {
+        redeclareQueue(Map.of(
+                "x-queue-type", "stream", "x-max-length-bytes", 300_000, "x-stream-max-segment-size-bytes", 50_000));
+        enqueue(new int[1_100]);
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        stream.progress.afterCopy = released::join;
+        runIn();
+        try {
+            await(() -> stream.progress.copied.get() > 0);
+            for (int i = 0; i < 30; i++) {
+                enqueue(60_000);
+            }
+            await(() -> oldestOffset() > 1_112);
+        } finally {
+            released.complete(null);
+        }
+        assertThat(stream.awaitFailure(Cause.POSITION_LOST)).hasMessageContaining("deleted the offsets");
+    }
+
+    @Test
+    void aSkippedMessageGoesToTheQueuesDeadLetterExchange() throws Exception {
+        String kept = sendToAnotherExchange(null);
+        redeclareQueue(Map.of("x-dead-letter-exchange", exchange));
+        stream.limit("'max_msg_size':500,");
+        enqueue(1_000, 1);
+        runIn();
+        stream.skip(stream.awaitFailure(Cause.MESSAGE));
+        await(() -> channel.messageCount(kept) == 1);
+        assertThat(stream.count(name)).isEqualTo(1);
+    }
+
+    @Test
+    void aBusyQueueKeepsItsConnection() throws Exception {
+        redeclareQueue(Map.of("x-queue-type", "quorum"));
+        runIn();
+        enqueue(1);
+        await(() -> stream.progress.copied.get() == 1);
+        // Another connection would now fail.
+        stream.names.clear();
+        for (int sent = 2; sent <= 70; sent++) {
+            enqueue(1);
+            stream.message(name, sent);
+        }
+    }
+
+    @Test
+    void aDeclarationThatTheUserMayNotMakePasses() throws Exception {
+        user = "idle";
+        try (RabbitConnection own = RabbitConnection.open(remote(ConnectorType.RABBITMQ_OUT), new StopSignal())) {
+            own.checkExists(refused -> refused.exchangeDeclare(name, "topic", true));
+            assertThatThrownBy(() -> own.checkExists(missing -> missing.exchangeDeclarePassive("missing")))
+                    .isInstanceOf(IOException.class);
+        }
     }
 
     @Test
@@ -360,6 +463,7 @@ class RabbitTest {
         assertTestsFail(Cause.NOT_FOUND);
         vhost = "/";
         name = "missing";
+        exchange = name;
         assertTestsFail(Cause.NOT_FOUND);
     }
 
@@ -368,52 +472,5 @@ class RabbitTest {
                 .forEach((type, connector) -> assertThatThrownBy(() -> connector.test(remote(type)))
                         .hasFieldOrPropertyWithValue("category", cause)
                         .hasMessageNotContaining("hidden"));
-    }
-
-    private void connect() throws Exception {
-        ConnectionFactory factory = new ConnectionFactory();
-        factory.setUri("amqp://app:hidden@127.0.0.1:" + rabbit.port());
-        factory.setAutomaticRecoveryEnabled(false);
-        connection = factory.newConnection();
-        channel = connection.createChannel();
-        channel.confirmSelect();
-    }
-
-    private void redeclareQueue(Map<String, Object> arguments) throws IOException {
-        channel.queueDelete(name);
-        channel.queueDeclare(name, true, false, false, arguments);
-        channel.queueBind(name, name, "#");
-    }
-
-    private void enqueue(int... sizes) throws Exception {
-        for (int size : sizes) {
-            channel.basicPublish(
-                    "", name, new AMQP.BasicProperties.Builder().deliveryMode(2).build(), new byte[size]);
-        }
-        channel.waitForConfirmsOrDie();
-    }
-
-    private List<String> dequeue(String queue) throws IOException {
-        List<String> bodies = new ArrayList<>();
-        for (GetResponse next = channel.basicGet(queue, true); next != null; next = channel.basicGet(queue, true)) {
-            bodies.add(new String(next.getBody(), UTF_8));
-        }
-        return bodies;
-    }
-
-    private Remote remote(ConnectorType type) {
-        return stream.remote(
-                type,
-                new Definition.RabbitMq(hosts, vhost, user, name, name, null, deduplicate),
-                null,
-                new ConnectorSecrets("hidden", null, null, null, null));
-    }
-
-    private void runIn() throws InterruptedException {
-        stream.run(new RabbitIn(), remote(ConnectorType.RABBITMQ_IN));
-    }
-
-    private void runOut() throws InterruptedException {
-        stream.run(new RabbitOut(), remote(ConnectorType.RABBITMQ_OUT));
     }
 }

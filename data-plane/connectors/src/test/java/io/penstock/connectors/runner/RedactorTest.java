@@ -12,7 +12,7 @@ class RedactorTest {
             "-----BEGIN\r\nMIIEvQIBADAN\r\n",
             "Bearer abcdefgh12",
             "https://hooks.test/v1/T0KEN-T0KEN?key=0123456789",
-            "whsec_c2lnbmluZw=="));
+            "whsec_c2lnbmluZw==", null));
 
     @Test
     void hidesSecretsAndTheirPartsButNotTheHost() {
@@ -24,7 +24,7 @@ class RedactorTest {
 
     @Test
     void hidesAShortSecretOnlyAsAWholeWord() {
-        assertThat(new Redactor(new ConnectorSecrets("top", null, null, null, null)).reason("no topic for 'top'"))
+        assertThat(new Redactor(new ConnectorSecrets("top", null, null, null, null, null)).reason("no topic for 'top'"))
                 .isEqualTo("no topic for '[secret]'");
     }
 

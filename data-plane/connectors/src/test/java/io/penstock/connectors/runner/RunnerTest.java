@@ -52,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("connectors")
 class RunnerTest {
     private static final Definition DEFINITION = TestingServices.webhook("S", "https://receiver.test");
-    private static final ConnectorSecrets SECRETS = new ConnectorSecrets("hunter2", null, null, null, null);
+    private static final ConnectorSecrets SECRETS = new ConnectorSecrets("hunter2", null, null, null, null, null);
 
     private static ServerProcess broker;
     private static NKey user;

@@ -14,6 +14,9 @@ public final class TestingProgress implements Progress {
     /** Null while nothing fails. */
     public volatile ConnectorException failure;
 
+    /** Runs on the connector's thread, so that a test can hold it up. */
+    public volatile Runnable afterCopy = () -> {};
+
     private volatile Map<String, String> positions = Map.of();
 
     @Override
@@ -26,6 +29,7 @@ public final class TestingProgress implements Progress {
     public void copied(long messages) {
         running();
         copied.addAndGet(messages);
+        afterCopy.run();
     }
 
     @Override

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("connectors")
 class StreamTest {
     private static final Duration WAIT = Duration.ofMillis(200);
+    private static final Place SOURCE = Place.named("source");
+    private static final Place TARGET = Place.named("target");
 
     @AutoClose
     private static ServerProcess broker;
@@ -193,8 +195,8 @@ class StreamTest {
             writer.publish(message, 1);
             assertThat(drain(writer)).containsExactly(new Outcome.Stored<>(1, false));
             assertThat(stream.message(stream.name, 1).getHeaders().keySet())
-                    .isSubsetOf("z", "a", Header.ESCAPED, "Nats-Expected-Stream");
-            assertThat(pull(reader, 1).getFirst().headers().subList(0, foreign.size()))
+                    .isSubsetOf("z", "a", Header.ESCAPED, Header.ORIGIN);
+            assertThat(pull(reader, 1).getFirst().headers(TARGET).subList(0, foreign.size()))
                     .usingRecursiveComparison()
                     .isEqualTo(foreign);
         }
@@ -216,17 +218,60 @@ class StreamTest {
     }
 
     @Test
-    void writesToNoOtherStream() throws Exception {
+    void stopsWritingWhenAnotherStreamTakesTheSubject() throws Exception {
+        InboundMessage elsewhere = new InboundMessage(SOURCE, stream.deadLetters() + ".a", null);
         try (StreamWriter<Integer> writer = StreamWriter.open(context())) {
-            writer.publish(new InboundMessage(stream.deadLetters() + ".a", null), 1);
-            assertThatThrownBy(() -> drain(writer)).hasMessageContaining("expected stream does not match");
-            writer.publish(new InboundMessage("nowhere", null), 2);
-            assertThatThrownBy(() -> drain(writer)).hasMessageContaining("does not take the subject nowhere");
+            assertThatThrownBy(() -> writer.publish(elsewhere, 1)).hasMessageContaining("does not take the subject");
+            writer.publish(message(1), 2);
+            drain(writer);
+            writer.publish(elsewhere, 3);
+            assertThatThrownBy(() -> drain(writer)).hasMessageContaining(stream.deadLetters() + " now takes");
+            assertThatThrownBy(() -> writer.publish(elsewhere, 3)).hasMessageContaining("does not take the subject");
+        }
+    }
+
+    @Test
+    void anInboundMessageCanBeRepublishedIntoAnotherStream() throws Exception {
+        stream.limit("'republish':{'src':'" + stream.name + ".>','dest':'" + stream.deadLetters() + ".>'},");
+        try (StreamWriter<Integer> writer = StreamWriter.open(context())) {
+            writer.publish(message(3).producer("p", 1, 0), 1);
+            drain(writer);
+        }
+        assertThat(stream.message(stream.deadLetters(), 1).getData()).hasSize(3);
+    }
+
+    @Test
+    void aDeadLetterOmitsAnOversizedPayloadOnlyIfItsSourceKeepsIt() throws Exception {
+        stream.onError = Definition.OnError.DEAD_LETTER;
+        InboundMessage large = message((8 << 20) - 10);
+        try (StreamWriter<Integer> writer = StreamWriter.open(context())) {
+            assertThatThrownBy(() -> writer.reject(large, "too large", "0:7", /* staysInSource= */ false))
+                    .hasFieldOrPropertyWithValue("position", "0:7");
+            assertThat(writer.reject(large, "too large", "0:7", /* staysInSource= */ true))
+                    .isTrue();
+        }
+        var headers = stream.message(stream.deadLetters(), 1).getHeaders();
+        assertThat(headers.getFirst("Penstock-Dead-Position")).isEqualTo("0:7");
+        assertThat(headers.getFirst("Penstock-Dead-Omitted-Bytes")).isEqualTo("8388598");
+    }
+
+    @Test
+    void aWorkQueueKeepsAMessageThatWouldLoop() throws Exception {
+        stream.call("STREAM.DELETE." + stream.name, "");
+        stream.call(
+                "STREAM.CREATE." + stream.name,
+                "{'name':'@','subjects':['@.>'],'retention':'workqueue'}".replace("@", stream.name));
+        String via = Loops.viaEntry("other", stream.name, TARGET, "job", new byte[0]);
+        try (StreamWriter<Integer> writer = StreamWriter.open(context());
+                StreamReader reader = StreamReader.open(context())) {
+            writer.publish(message(1).copy(Header.VIA, via.getBytes(UTF_8)), 1);
+            pull(reader, 1);
+            assertThatThrownBy(() -> reader.skipLoops(TARGET)).hasMessageContaining("would loop");
         }
     }
 
     private InboundMessage message(int bytes) {
-        return new InboundMessage(stream.name + ".a", new byte[bytes]);
+        return new InboundMessage(SOURCE, stream.name + ".a", new byte[bytes]);
     }
 
     private ConnectorContext context() throws InterruptedException {

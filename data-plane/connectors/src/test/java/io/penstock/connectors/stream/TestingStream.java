@@ -18,6 +18,7 @@ import io.penstock.connectorapi.ConnectorNames;
 import io.penstock.connectorapi.ConnectorSecrets;
 import io.penstock.connectorapi.ConnectorType;
 import io.penstock.connectorapi.Definition;
+import io.penstock.connectorapi.Positions;
 import io.penstock.connectors.spi.Connector;
 import io.penstock.connectors.spi.ConnectorContext;
 import io.penstock.connectors.spi.ConnectorException;
@@ -115,6 +116,10 @@ public final class TestingStream implements AutoCloseable {
         configure("UPDATE", name, settings);
     }
 
+    public void limitDeadLetters(String settings) throws InterruptedException {
+        configure("UPDATE", deadLetters(), settings);
+    }
+
     public JsonNode call(String subject, String body) throws InterruptedException {
         return api.call(subject, body.replace('\'', '"'));
     }
@@ -174,6 +179,11 @@ public final class TestingStream implements AutoCloseable {
     public void publish(String token, String payload, String... headers) throws InterruptedException {
         HeaderBlock block = headers.length == 0 ? null : new HeaderBlock(String.join("\r\n", headers) + "\r\n");
         BrokerClient.requireSuccess(BrokerClient.json(api.request(name + "." + token, block, payload.getBytes(UTF_8))));
+    }
+
+    /** Asks the connector to skip what stalled it, as the control plane does. */
+    public void skip(ConnectorException stall) {
+        progress.updatePositions(Map.of(Positions.SKIP, stall.position()));
     }
 
     public MessageInfo message(String stream, long sequence) throws Exception {

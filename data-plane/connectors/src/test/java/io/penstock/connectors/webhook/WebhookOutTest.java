@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import javax.net.ssl.SSLParameters;
@@ -65,6 +66,8 @@ class WebhookOutTest {
     private HttpServer server;
     private int port;
     private String tlsKey;
+    private String contentType;
+    private String secondSecret;
 
     private record Request(String uri, Headers headers, String body) {}
 
@@ -95,8 +98,8 @@ class WebhookOutTest {
                 StreamReader reader = StreamReader.open(context)) {
             WebhookSender sender = new WebhookSender(context, endpoint);
             sender.connect();
-            reader.pull(1, Duration.ofMinutes(1));
-            assertThatThrownBy(() -> sender.send(reader)).hasMessageContaining("429");
+            var messages = reader.pull(1, Duration.ofMinutes(1));
+            assertThatThrownBy(() -> sender.send(messages, reader)).hasMessageContaining("429");
             assertThat(sender.retryAfter()).hasSeconds(1);
         }
     }
@@ -165,6 +168,72 @@ class WebhookOutTest {
         stream.call("STREAM.MSG.DELETE." + stream.name, "{'seq':2}");
         stream.awaitDrained();
         assertThat(bodies()).containsOnlyOnce("1", "3");
+    }
+
+    @Test
+    void aSkipPassesOnlyTheMessageThatStalled() throws Exception {
+        status = body -> body.equals("2") ? 200 : 422;
+        publish(3);
+        run(1);
+        stream.skip(stream.awaitFailure(Cause.MESSAGE));
+        await(() -> stream.progress.failure.getMessage().contains("Message 3"));
+        assertThat(stream.progress.skipped).hasValue(1);
+        assertThat(stream.consumer("ack_floor/stream_seq")).isEqualTo(2);
+    }
+
+    @Test
+    void aWrongSecretFailsTheTestAndMakesOnlyAFewDeadLetters() throws Exception {
+        status = body -> body.isEmpty() ? 400 : 200;
+        new WebhookOut().test(remote("http://peer.test", 1));
+        status = _ -> 400;
+        assertTestFails("http://peer.test", Cause.LOGIN).hasMessageContaining("signing secret");
+
+        stream.onError = Definition.OnError.DEAD_LETTER;
+        publish(WebhookSender.MAX_DEAD_LETTERS_IN_A_ROW + 3);
+        run(1);
+        assertThat(stream.awaitFailure(Cause.MESSAGE)).hasMessageContaining("signing secret");
+        status = _ -> 200;
+        stream.awaitDrained();
+        assertThat(stream.progress.deadLettered).hasValue(WebhookSender.MAX_DEAD_LETTERS_IN_A_ROW);
+        assertThat(stream.progress.copied).hasValue(3);
+    }
+
+    @Test
+    void usesTheDefaultContentTypeAndSignsWithBothSecrets() throws Exception {
+        byte[] second = new byte[32];
+        secondSecret = WebhookSignature.secret(second);
+        contentType = "application/json";
+        publish(1);
+        run(1);
+        stream.awaitDrained();
+        Headers headers = requests.getFirst().headers();
+        assertThat(headers.get("Content-Type")).containsExactly("application/json");
+        Instant time = Instant.ofEpochSecond(Long.parseLong(headers.getFirst("webhook-timestamp")));
+        assertThat(headers.getFirst("webhook-signature").split(" ", -1))
+                .containsExactlyElementsOf(Stream.of(KEY, second)
+                        .map(key -> WebhookSignature.headers(key, headers.getFirst("webhook-id"), time, "1")
+                                .get("webhook-signature"))
+                        .toList());
+    }
+
+    @Test
+    void waitsForTheFinalAnswerAfterInterimOnes() throws Exception {
+        server.stop(0);
+        try (ServerSocket plain = new ServerSocket(port, 0, InetAddress.ofLiteral("127.0.0.1"));
+                Endpoint endpoint = new Endpoint(remote("http://peer.test", 1))) {
+            plain.setSoTimeout(60_000);
+            endpoint.locate();
+            plain.accept().close();
+            CompletableFuture<Answer> answer = endpoint.post("id", List.of(), new byte[0]);
+            try (Socket peer = plain.accept()) {
+                assertThat(peer.getInputStream().read()).isEqualTo('P');
+                peer.getOutputStream()
+                        .write(("HTTP/1.1 102 Processing\r\n\r\nHTTP/1.1 199 Other\r\n\r\n"
+                                        + "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
+                                .getBytes(UTF_8));
+                assertThat(answer.get().status()).isEqualTo(200);
+            }
+        }
     }
 
     @Test
@@ -286,9 +355,14 @@ class WebhookOutTest {
         return stream.remote(
                 ConnectorType.WEBHOOK_OUT,
                 null,
-                new Definition.Webhook(origin, concurrency),
+                new Definition.Webhook(origin, concurrency, contentType),
                 new ConnectorSecrets(
-                        null, tlsKey, "Bearer hidden", origin + "/hook?token=hidden", WebhookSignature.secret(KEY)));
+                        null,
+                        tlsKey,
+                        "Bearer hidden",
+                        origin + "/hook?token=hidden",
+                        WebhookSignature.secret(KEY),
+                        secondSecret));
     }
 
     private void run(int concurrency) throws InterruptedException {

@@ -86,7 +86,7 @@ public final class TestingServices implements AutoCloseable {
                 new Definition.Tls(false, null, null),
                 null,
                 null,
-                new Definition.Webhook(origin, 1));
+                new Definition.Webhook(origin, 1, null));
     }
 
     /** Creates or changes a connector. The caller creates the consumer of an outbound one. */
