@@ -7,6 +7,7 @@ import io.penstock.connectorapi.Cause;
 import io.penstock.connectorapi.ConnectorNames;
 import io.penstock.connectorapi.ConnectorState;
 import io.penstock.connectorapi.Heartbeat;
+import io.penstock.connectorapi.Positions;
 import io.penstock.connectorapi.Report;
 import io.penstock.connectorapi.TestRequest;
 import io.penstock.connectorapi.TestResult;
@@ -229,7 +230,7 @@ class ConnectorsTest extends PlanTest {
         assertThat(first.beat().getFirst().epoch()).isEqualTo(started.epoch());
 
         assertThat(act(path, "pause").text("status.state")).isEqualTo("paused");
-        assertThat(first.beat()).isEmpty();
+        assertThat(first.beat(running(started, 7))).isEmpty();
         succeeded(act(path, "resume"));
         assertThat(first.beat()).hasSize(1);
         restrict(tenant, "active", "stop_all", "budget_exceeded");
@@ -237,12 +238,74 @@ class ConnectorsTest extends PlanTest {
         assertThat(status(path).text("state")).isEqualTo("paused");
         restrict(tenant, "active", "none", null);
         Assignment resumed = first.beat().getFirst();
-        assertThat(resumed.positions()).containsEntry("0", "5");
+        assertThat(resumed.positions()).containsEntry("0", "7");
 
         assertThat(act(path, "reset").text("status.copied")).isEqualTo("0");
         assertThat(accountService.lease(started.id()).worker()).isNull();
         assertThat(first.beat().getFirst().resets()).isOne();
         assertThat(first.beat(running(resumed, 9)).getFirst().positions()).isEmpty();
+    }
+
+    @Test
+    void aSkipReachesTheWorkerOnlyForThePositionThatStallsIt() {
+        String path = create();
+        Assignment held = first.beat().getFirst();
+        Map<String, Object> body = Map.of("position", "0:5");
+        assertThat(tenant.api().post(path + "/actions/skip", body).status()).isEqualTo(409);
+        Report stalled = new Report(
+                held.id(),
+                held.epoch(),
+                ConnectorState.STALLED,
+                Cause.MESSAGE,
+                "Too large.",
+                1L,
+                null,
+                0,
+                0,
+                0,
+                Map.of("0", "5", Positions.BLOCKED, "0:5", Positions.SKIP, "0:2"));
+        first.beat(stalled);
+        assertThat(status(path).text("blocked_at")).isEqualTo("0:5");
+        assertThat(tenant.api()
+                        .post(path + "/actions/skip", Map.of("position", "0:4"))
+                        .status())
+                .isEqualTo(409);
+        Tenant other = Tenant.signedUp(base, "stranger");
+        assertThat(other.api()
+                        .post(other.accountPath() + "/connectors/" + held.id() + "/actions/skip", body)
+                        .status())
+                .isEqualTo(404);
+
+        succeeded(tenant.api().post(path + "/actions/skip", body));
+        Assignment next = first.beat(stalled).getFirst();
+        assertThat(next.epoch()).isGreaterThan(held.epoch());
+        assertThat(next.positions()).containsEntry(Positions.SKIP, "0:5").containsEntry("0", "5");
+        assertThat(tenant.api().post(path + "/actions/skip", body).status()).isEqualTo(409);
+    }
+
+    @Test
+    void aStreamThatWouldLoseThePositionIsRefused() {
+        String streams = tenant.accountPath() + "/streams";
+        succeeded(tenant.api().post(streams, Map.of("name", "M", "subjects", List.of("m.>"), "storage", "memory")));
+        Map<String, Object> inbound = kafkaIn("in");
+        inbound.putAll(Map.of("stream", "M", "subject_prefix", "m"));
+        assertThat(tenant.api().post(connectors(), inbound).text("detail")).contains("file storage");
+
+        Map<String, Object> limit = Map.of("consumer_limits", Map.of("inactive_threshold", "1h"));
+        succeeded(tenant.api().patch(streams + "/M", limit, "If-Match", "*"));
+        Map<String, Object> outbound = new HashMap<>(webhook());
+        outbound.put("stream", "M");
+        assertThat(tenant.api().post(connectors(), outbound).text("detail")).contains("inactive_threshold");
+
+        String path = path(succeeded(tenant.api().post(connectors(), webhook())));
+        succeeded(tenant.api().patch(streams + "/S", limit, "If-Match", "*"));
+        assertThat(act(path, "reset").text("detail")).contains("inactive_threshold");
+        assertThat(tenant.api()
+                        .patch(path, Map.of("filter_subjects", List.of("s.a")), "If-Match", "*")
+                        .text("detail"))
+                .contains("inactive_threshold");
+        succeeded(act(path, "pause"));
+        succeeded(act(path, "resume"));
     }
 
     @Test

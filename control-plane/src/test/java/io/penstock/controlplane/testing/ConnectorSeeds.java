@@ -24,6 +24,7 @@ public class ConnectorSeeds implements MatrixSeeds {
         return switch (operationId) {
             case "createConnector" -> Optional.of(connector(name));
             case "updateConnector" -> Optional.of(Map.of("name", name));
+            case "skipConnectorPosition" -> Optional.of(Map.of("position", "0:1"));
             default -> Optional.empty();
         };
     }

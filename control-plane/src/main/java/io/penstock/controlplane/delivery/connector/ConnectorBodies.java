@@ -22,6 +22,9 @@ public final class ConnectorBodies {
             "Required for inbound connectors. The stream must store the subjects below it.";
     private static final String FILTERS = "For outbound connectors. Empty means the whole stream.";
 
+    private static final String CONTENT_TYPE =
+            "For messages without a `Content-Type` header. By default `application/octet-stream`.";
+
     private ConnectorBodies() {}
 
     /** A connector as it is shown. */
@@ -44,7 +47,7 @@ public final class ConnectorBodies {
 
             @Doc(
                     value = "The secrets that are stored.",
-                    values = {"password", "tls_key", "authorization", "url", "signing_secret"})
+                    values = {"password", "tls_key", "authorization", "url", "signing_secret", "second_signing_secret"})
             List<String> secretsSet,
 
             @Nullable @Doc("A webhook's generated signing secret. Only the answer to the creation has it.")
@@ -165,7 +168,15 @@ public final class ConnectorBodies {
             @Doc(
                     value = "For `kafka_out`. By default `exactly_once`.",
                     values = {"exactly_once", "at_least_once"})
-            String guarantee) {}
+            String guarantee,
+
+            @Nullable
+            @Doc(
+                    value =
+                            "For `kafka_out`: the largest request that the brokers accept. By default 9 MiB, or 1,000,000 for Azure Event Hubs.",
+                    minimum = Definitions.MIN_REQUEST_BYTES,
+                    maximum = Definition.Kafka.MAX_REQUEST_BYTES)
+            Integer maxRequestBytes) {}
 
     /** The settings of both RabbitMQ types. */
     @Schema(input = true)
@@ -198,7 +209,8 @@ public final class ConnectorBodies {
             @Doc("The URL without its path and query, which are kept secret.")
             String origin,
 
-            int concurrency) {}
+            int concurrency,
+            @Nullable @Doc(CONTENT_TYPE) String contentType) {}
 
     /** A webhook as it is written. */
     @Schema(input = true)
@@ -207,7 +219,10 @@ public final class ConnectorBodies {
             String url,
 
             @Nullable @Doc(value = "Requests at a time. The default of 1 keeps the order.", minimum = 1, maximum = 16)
-            Integer concurrency) {}
+            Integer concurrency,
+
+            @Nullable @Doc(value = CONTENT_TYPE, examples = "application/json")
+            String contentType) {}
 
     /** Secrets as they are written. */
     @Schema(
@@ -227,7 +242,11 @@ public final class ConnectorBodies {
             @Doc(
                     value = "`whsec_` and 24 to 64 bytes in base64. A new webhook without it gets a generated one.",
                     writeOnly = true)
-            String signingSecret) {}
+            String signingSecret,
+
+            @Nullable
+            @Doc(value = "Signs each request too, so that the receiver can change its secret.", writeOnly = true)
+            String secondSigningSecret) {}
 
     /** What a connector is doing. */
     @Schema
@@ -235,6 +254,9 @@ public final class ConnectorBodies {
             ConnectorState state,
             @Nullable Cause cause,
             @Nullable @Doc("Why it is not running.") String reason,
+
+            @Nullable @Doc("Names the message or the missing records at which it stalls, if `skip` can pass them.")
+            String blockedAt,
 
             @Nullable @Doc("The messages still to copy, when known.")
             Long lag,
@@ -249,10 +271,16 @@ public final class ConnectorBodies {
             @Doc("Since the creation or the last reset. The counts can miss the seconds before a restart.")
             long copied,
 
-            @Doc("Messages that came from the connector's own stream.")
+            @Doc("Messages left out as loops or repeated ids, or by `skip`.")
             long skipped,
 
             long deadLettered) {}
+
+    /** What a stalled connector is to skip. */
+    @Schema(input = true)
+    public record ConnectorSkip(
+            @Doc(value = "The status's `blocked_at`.", required = true, minLength = 1, maxLength = 255)
+            String position) {}
 
     /** The result of a connection test. */
     @Schema

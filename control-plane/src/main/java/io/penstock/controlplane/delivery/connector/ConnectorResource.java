@@ -5,6 +5,7 @@ import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.Connector;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorCreate;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorPatch;
+import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorSkip;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorStatus;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorTest;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -44,6 +45,8 @@ import org.jboss.resteasy.reactive.RestResponse;
 @Produces("application/json")
 @RunOnVirtualThread
 public class ConnectorResource {
+    private static final int MAX_POSITION_BYTES = 255;
+
     private final AccountAccess access;
     private final ConnectorRows rows;
     private final Connectors connectors;
@@ -230,6 +233,23 @@ public class ConnectorResource {
             @PathParam("account") String account, @PathParam("connector") String id, Body<Void> body) {
         body.requireEmpty();
         return Etags.ok(connectors.reset(connectors.forChange(account, id)));
+    }
+
+    @POST
+    @Requires(Permission.CONNECTORS_WRITE)
+    @Path("/{connector}/actions/skip")
+    @Consumes("application/json")
+    @Endpoint(
+            id = "skipConnectorPosition",
+            summary = "Skip what stalls a connector",
+            description =
+                    "It leaves out the one message that cannot pass, or the records that the source has lost, and continues. "
+                            + "The answer is 409 unless `position` is the status's `blocked_at`.")
+    public RestResponse<Connector> skip(
+            @PathParam("account") String account, @PathParam("connector") String id, Body<ConnectorSkip> body) {
+        ConnectorRow row = connectors.forChange(account, id);
+        return Etags.ok(
+                connectors.skip(row, Fields.required("position", body.read().position(), MAX_POSITION_BYTES)));
     }
 
     private RestResponse<Connector> setPaused(String account, String id, boolean paused) {

@@ -7,6 +7,7 @@ import io.penstock.connectorapi.ConnectorJson;
 import io.penstock.connectorapi.ConnectorState;
 import io.penstock.connectorapi.Definition;
 import io.penstock.connectorapi.Heartbeat;
+import io.penstock.connectorapi.Positions;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.Connector;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorKafka;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorRabbitMq;
@@ -63,6 +64,7 @@ record ConnectorRow(
                         condition.state(),
                         condition.cause(),
                         condition.reason(),
+                        blockedAt(row, condition),
                         row.getBoolean("leased") ? row.getObject("lag", Long.class) : null,
                         Sql.instant(row, "last_success_at"),
                         row.getString("last_error"),
@@ -98,6 +100,12 @@ record ConnectorRow(
             return new Condition(ConnectorState.WAITING, null, "A worker is starting the connector.");
         }
         return new Condition(ConnectorState.valueOf(row.getString("state")), cause(row), row.getString("reason"));
+    }
+
+    private static String blockedAt(ResultSet row, Condition condition) throws SQLException {
+        return condition.state() == ConnectorState.STALLED && condition.cause() != Cause.STREAM
+                ? Fields.stripped(map(row, "positions").get(Positions.BLOCKED))
+                : null;
     }
 
     static Cause cause(ResultSet row) throws SQLException {

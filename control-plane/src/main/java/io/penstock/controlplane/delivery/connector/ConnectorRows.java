@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.connectorapi.ConnectorJson;
 import io.penstock.connectorapi.ConnectorState;
+import io.penstock.connectorapi.Positions;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Scope;
@@ -179,6 +180,23 @@ public class ConnectorRows {
                   positions = default, counts = default, last_success_at = null, last_error = null, last_error_at = null where id = ?
                 """, region, row.id());
         record(scope, "connector.reset", row, Map.of("start", row.definition().start()));
+        return get(scope, row.account(), row.id());
+    }
+
+    /** Adds the request to the positions, and starts a new epoch so that the worker gets them. */
+    ConnectorRow skip(Scope scope, ConnectorRow seen, String position) {
+        sql.list("select id from connector where id = ? for update", Sql.TEXT, seen.id());
+        ConnectorRow row = get(scope, seen.account(), seen.id());
+        if (!position.equals(row.status().blockedAt())) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT,
+                    "The connector is not stalled at this position. Read blocked_at from its status again.");
+        }
+        sql.update(
+                "update connector set positions = cast(cast(positions as jsonb) || cast(? as jsonb) as text), start_after = now() where id = ?",
+                ConnectorRow.write(Map.of(Positions.SKIP, position)),
+                row.id());
+        record(scope, "connector.skipped", row, Map.of("position", position));
         return get(scope, row.account(), row.id());
     }
 

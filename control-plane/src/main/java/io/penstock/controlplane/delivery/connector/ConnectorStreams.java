@@ -53,6 +53,11 @@ class ConnectorStreams {
                         "stream",
                         "a connector cannot write to a stream with " + setting);
             }
+            Fields.check(
+                    definition.kafka() == null
+                            || !config.path("storage").asText().equals("memory"),
+                    "stream",
+                    "kafka_in needs a stream with file storage");
             String subjects = definition.subjectPrefix() + (definition.kafka() == null ? ".>" : ".*");
             Fields.check(
                     stream.takes(subjects),
@@ -82,6 +87,19 @@ class ConnectorStreams {
                     "no stream stores " + deadLetters + "; create one first");
         }
         return regions.home(StreamPlace.region(stream.info()).orElse(null)).name();
+    }
+
+    /** A new or updated consumer inherits its stream's inactive threshold, so a pause would delete its position. */
+    void requireLastingConsumers(String account, Definition definition) {
+        if (!definition.type().inbound()) {
+            JsonNode info = streams.find(account, definition.stream(), Permission.CONNECTORS_WRITE)
+                    .info();
+            Fields.check(
+                    info.at("/config/consumer_limits/inactive_threshold").asLong() == 0,
+                    "stream",
+                    "its consumer_limits.inactive_threshold would delete the connector's position during a pause;"
+                            + " remove that limit from the stream");
+        }
     }
 
     private void checkOutbound(StreamAccess.Found stream, Definition definition, List<String> knownFilters) {
@@ -148,7 +166,7 @@ class ConnectorStreams {
     /**
      * Brings the consumer's filters and dead-letter subject up to date. A missing consumer stays missing, because only
      * a reset may choose a new position. A dead-letter subject is never removed, because the previous runner may still
-     * terminate messages.
+     * terminate messages. An inherited inactive threshold is removed once the stream no longer demands it.
      */
     void updateConsumer(String account, String id, Definition definition, boolean dryRun) {
         if (definition.type().inbound()) {
@@ -158,7 +176,7 @@ class ConnectorStreams {
                 .ifPresent(info -> {
                     ObjectNode unfiltered = info.path("config")
                             .<ObjectNode>deepCopy()
-                            .remove(List.of("filter_subject", "filter_subjects"));
+                            .remove(List.of("filter_subject", "filter_subjects", "inactive_threshold"));
                     ObjectNode config = ConfigCodec.merge(
                             unfiltered, ConnectorConsumer.config(id, definition).retain("filter_subjects", "metadata"));
                     if (!config.equals(info.path("config"))) {

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.delivery.connector;
 
+import io.penstock.connectorapi.ConnectorConsumer;
 import io.penstock.connectorapi.Definition;
 import io.penstock.connectorapi.SealRequest;
 import io.penstock.controlplane.clients.accountservice.AccountService;
@@ -142,6 +143,7 @@ class Connectors {
         String account = row.account();
         String region =
                 streams.check(account, row.definition(), row.definition().filterSubjects());
+        streams.requireLastingConsumers(account, row.definition());
         ConnectorRow held = write(account, scope -> rows.beginReset(scope, row));
         try {
             cleanup.release(account, row.id(), held.epoch());
@@ -151,6 +153,10 @@ class Connectors {
             throw failed;
         }
         return write(account, scope -> rows.endReset(scope, held, region).view());
+    }
+
+    Connector skip(ConnectorRow row, String position) {
+        return write(row.account(), scope -> rows.skip(scope, row, position).view());
     }
 
     Outcome<Connector> delete(Scope scope, ConnectorRow row) {
@@ -175,6 +181,7 @@ class Connectors {
             return null;
         });
         String region = streams.check(account, settings.definition(), List.of());
+        streams.requireLastingConsumers(account, settings.definition());
         streams.createConsumer(account, id, settings.definition(), /* dryRun= */ true);
         return region;
     }
@@ -186,6 +193,10 @@ class Connectors {
             rows.requireUnchanged(scope, row, settings.name());
             return null;
         });
+        if (!ConnectorConsumer.config(row.id(), settings.definition())
+                .equals(ConnectorConsumer.config(row.id(), row.definition()))) {
+            streams.requireLastingConsumers(row.account(), settings.definition());
+        }
         boolean resumes = row.settings().paused() && !settings.paused();
         return resumes || !settings.definition().equals(row.definition())
                 ? streams.check(

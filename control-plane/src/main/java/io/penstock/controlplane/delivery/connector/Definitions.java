@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 final class Definitions {
     static final int MAX_FILTERS = 32;
     static final int MAX_CONCURRENCY = 16;
+    static final int MIN_REQUEST_BYTES = 64 << 10;
 
     private static final int MAX_NAME_BYTES = 255;
     private static final int MAX_PREFIX_BYTES = 200;
@@ -151,8 +152,14 @@ final class Definitions {
         if (type.inbound()) {
             unused("kafka.key", form.key(), type);
             unused("kafka.guarantee", form.guarantee(), type);
-            return new Definition.Kafka(servers, topic, mechanism, username, null, null);
+            unused("kafka.max_request_bytes", form.maxRequestBytes(), type);
+            return new Definition.Kafka(servers, topic, mechanism, username, null, null, null);
         }
+        Integer largest = form.maxRequestBytes();
+        check(
+                largest == null || (largest >= MIN_REQUEST_BYTES && largest <= Definition.Kafka.MAX_REQUEST_BYTES),
+                "kafka.max_request_bytes",
+                "from " + MIN_REQUEST_BYTES + " to " + Definition.Kafka.MAX_REQUEST_BYTES + " bytes");
         return new Definition.Kafka(
                 servers,
                 topic,
@@ -163,7 +170,8 @@ final class Definitions {
                         "kafka.guarantee",
                         form.guarantee(),
                         Definition.Guarantee.values(),
-                        Definition.Guarantee.EXACTLY_ONCE));
+                        Definition.Guarantee.EXACTLY_ONCE),
+                largest);
     }
 
     private static String key(String given) {
@@ -218,6 +226,11 @@ final class Definitions {
                 concurrency >= 1 && concurrency <= MAX_CONCURRENCY,
                 "webhook.concurrency",
                 "from 1 to " + MAX_CONCURRENCY);
-        return new Definition.Webhook(url.origin(), concurrency);
+        String contentType = optional("webhook.content_type", form.contentType(), MAX_NAME_BYTES);
+        check(
+                contentType == null || contentType.matches("[\\w.+-]+/[\\w.+-]+( *;[ -~]+)?"),
+                "webhook.content_type",
+                "a media type such as application/json");
+        return new Definition.Webhook(url.origin(), concurrency, contentType);
     }
 }

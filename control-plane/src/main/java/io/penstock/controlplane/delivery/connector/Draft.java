@@ -32,6 +32,7 @@ record Draft(Settings settings, Map<String, String> entered) {
     private static final String TLS_KEY = "tls_key";
     private static final String AUTHORIZATION = "authorization";
     private static final String URL = "url";
+    private static final String SECOND_SIGNING_SECRET = "second_signing_secret";
 
     /**
      * Validates a creation or a merge patch.
@@ -79,6 +80,7 @@ record Draft(Settings settings, Map<String, String> entered) {
         for (String secret : used(definition)) {
             Fields.check(
                     secret.equals(AUTHORIZATION)
+                            || secret.equals(SECOND_SIGNING_SECRET)
                             || entered.containsKey(secret)
                             || kept.containsKey(secret)
                             || (before == null && secret.equals(SealRequest.SIGNING_SECRET)),
@@ -108,7 +110,7 @@ record Draft(Settings settings, Map<String, String> entered) {
     private static List<String> used(Definition definition) {
         List<String> used = new ArrayList<>();
         if (definition.webhook() != null) {
-            used.addAll(List.of(URL, AUTHORIZATION, SealRequest.SIGNING_SECRET));
+            used.addAll(List.of(URL, AUTHORIZATION, SealRequest.SIGNING_SECRET, SECOND_SIGNING_SECRET));
         } else if ((definition.kafka() != null
                         ? definition.kafka().username()
                         : definition.rabbitmq().username())
@@ -165,7 +167,7 @@ record Draft(Settings settings, Map<String, String> entered) {
         String text = Fields.required(field, given, MAX_SECRET_BYTES).replaceFirst("(?i)^authorization: *", "");
         Fields.check(text.matches("[ -~]+"), field, "only ASCII characters");
         Fields.check(
-                !secret.equals(SealRequest.SIGNING_SECRET) || isSigningSecret(text),
+                !secret.endsWith(SealRequest.SIGNING_SECRET) || isSigningSecret(text),
                 field,
                 "whsec_ followed by 24 to 64 bytes in base64");
         return text;

@@ -3,6 +3,7 @@ package io.penstock.controlplane.delivery.connector;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.connectorapi.Heartbeat;
+import io.penstock.connectorapi.Positions;
 import io.penstock.connectorapi.Report;
 import io.penstock.connectorapi.TestResult;
 import io.penstock.support.sql.Sql;
@@ -35,20 +36,30 @@ class Reports {
                  array[c.counts_before[1] + r.copied, c.counts_before[2] + r.skipped, c.counts_before[3] + r.dead_lettered]))
             """;
 
+    /**
+     * A worker learns of a pause or change only after its next report. That report's positions are the newest, unless
+     * the connector was reset since: epochs follow the clock.
+     */
+    private static final String STORE_LAST_POSITIONS = """
+            update connector c set positions = cast(cast(c.positions as jsonb) || (cast(r.positions as jsonb) - '%s') as text)
+            from jsonb_to_recordset(cast(?2 as jsonb)) as r(id text, epoch bigint, positions text)
+            where c.id = r.id and coalesce(c.worker, ?1) = ?1 and c.state is null and r.positions is not null
+              and r.epoch < c.epoch and r.epoch >= floor(extract(epoch from c.since) * 1000)
+            """.formatted(Positions.SKIP);
+
     private final Sql sql;
 
     Reports(Sql sql) {
         this.sql = sql;
     }
 
-    /** Ignores reports of another worker or epoch, and writes no row for an idle connector. */
+    /** Ignores the status of another worker or epoch, and writes no row for an idle connector. */
     void store(String worker, Heartbeat heartbeat) {
         if (!heartbeat.reports().isEmpty()) {
-            sql.update(
-                    STORE,
-                    worker,
-                    ConnectorRow.write(
-                            heartbeat.reports().stream().map(Reports::columns).toList()));
+            String reports = ConnectorRow.write(
+                    heartbeat.reports().stream().map(Reports::columns).toList());
+            sql.update(STORE, worker, reports);
+            sql.update(STORE_LAST_POSITIONS, worker, reports);
         }
         for (TestResult result : heartbeat.testResults()) {
             sql.update(

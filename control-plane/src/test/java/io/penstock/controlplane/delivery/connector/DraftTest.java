@@ -107,6 +107,8 @@ class DraftTest {
             tls.ca                | {tls: {ca: '/etc/ca.pem'}}
             kafka.topic           | {kafka: {topic: 'other'}}
             kafka.key             | {kafka: {key: 'token:0'}}
+            kafka.max_request_bytes | {kafka: {max_request_bytes: 65535}}
+            kafka.max_request_bytes | {kafka: {max_request_bytes: 9437185}}
             kafka.sasl_mechanism  | {kafka: {sasl_mechanism: 'OAUTHBEARER'}}
             dead_letter_subject   | {on_error: 'dead_letter'}
             dead_letter_subject   | {dead_letter_subject: '$JS.API.STREAM.DELETE.S'}
@@ -132,6 +134,25 @@ class DraftTest {
         assertRefused(
                 "secrets.password",
                 () -> Draft.of(stored(), JSON.valueToTree(Map.of("tls", Map.of("ca", CERTIFICATE)))));
+    }
+
+    @Test
+    void aWebhookTakesAContentTypeAndASecondSigningSecret() {
+        String secret = "whsec_" + "A".repeat(32);
+        Settings hook = Draft.of(null, json("""
+                {name: 'n', type: 'webhook_out', stream: 'S', secrets: {signing_secret: '@', second_signing_secret: ' @ '},
+                 webhook: {url: 'https://a.test/x', content_type: ' text/plain; charset=utf-8 '}}""".replace("@", secret)))
+                .unsealed();
+        assertThat(hook.definition().webhook().contentType()).isEqualTo("text/plain; charset=utf-8");
+        assertThat(hook.secrets()).containsKey("second_signing_secret");
+        assertThat(Draft.of(hook, json("{secrets: {second_signing_secret: null}}"))
+                        .settings()
+                        .secrets())
+                .containsOnlyKeys("url", "signing_secret");
+        assertRefused("webhook.content_type", () -> Draft.of(hook, json("{webhook: {content_type: 'json'}}")));
+        assertRefused(
+                "secrets.second_signing_secret",
+                () -> Draft.of(hook, json("{secrets: {second_signing_secret: 'hush'}}")));
     }
 
     /** Stored secrets open only with this digest. */
