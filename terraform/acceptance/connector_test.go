@@ -28,7 +28,7 @@ func TestAccConnectorSecretsStayOutOfTheState(t *testing.T) {
 	client, suffix := stack(t)
 	const address, secret = "penstock_connector.orders", "never-in-the-state"
 	one, other := ownAddress(t), ownAddress(t)
-	first := strings.NewReplacer("kafka.example.com:9092", one, "kafka = {", "paused = true\nkafka = {").Replace(examples(t, suffix, "connector")) + fmt.Sprintf(`
+	first := strings.NewReplacer("kafka.example.com:9092", one, "kafka = {", "paused = true\nkafka = {\nmax_request_bytes = \"1MB\"").Replace(examples(t, suffix, "connector")) + fmt.Sprintf(`
 resource "penstock_connector" "hook" {
   account = penstock_account.orders.id
   name    = "hook"
@@ -36,7 +36,7 @@ resource "penstock_connector" "hook" {
   stream  = penstock_stream.orders.name
   paused  = true
   url_wo  = "http://%[1]s/${var.kafka_password}"
-  webhook = { concurrency = 4 }
+  webhook = { concurrency = 4, content_type = "application/json" }
 }
 resource "penstock_connector" "queue" {
   account        = penstock_account.orders.id
@@ -48,7 +48,7 @@ resource "penstock_connector" "queue" {
   rabbitmq       = { hosts = ["amqps://%[1]s/"], username = "shop", queue = "orders" }
   password_wo    = var.kafka_password
 }`, ownAddress(t))
-	moved := strings.NewReplacer(one, " SASL_SSL://"+other, "webhook = { concurrency = 4 }", "", `key               = "token:2"`, "").Replace(first)
+	moved := strings.NewReplacer(one, " SASL_SSL://"+other, `webhook = { concurrency = 4, content_type = "application/json" }`, "", `key               = "token:2"`, "").Replace(first)
 	anonymous := strings.NewReplacer("SASL_", "", `username          = "penstock"`, "", "password_wo        = var.kafka_password", "", "version = 1", "version = 2").Replace(moved)
 	stored := func(want string) resource.TestCheckFunc {
 		return func(state *terraform.State) error {

@@ -59,6 +59,8 @@ var Connector = &engine.Kind{
 			trimmed("username", "The SASL user"),
 			unset(trimmed("key", "For `kafka_out`: `subject` (the default), `token:N`, `header:Name`, `original` or `none`"), kind.ByServer),
 			unset(oneOf("guarantee", "For `kafka_out`; by default `exactly_once`", "exactly_once", "at_least_once"), kind.ByServer),
+			{Name: "max_request_bytes", Type: kind.Size, Mode: kind.Optional, Min: 64 << 10, Max: 9 << 20,
+				Doc: "For `kafka_out`: the largest request that the brokers accept; by default 9MiB, or 1MB for Azure Event Hubs"},
 		}},
 		{Name: "rabbitmq", Type: kind.Object, Mode: kind.Follow, Doc: "Required for the RabbitMQ types", Attrs: []kind.Attr{
 			hosts("hosts"),
@@ -71,14 +73,16 @@ var Connector = &engine.Kind{
 		}},
 		{Name: "webhook", Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, Doc: "For `webhook_out`, whose address is `url_wo`", Attrs: []kind.Attr{
 			{Name: "concurrency", Type: kind.Int, Mode: kind.Follow, Unset: int64(1), Min: 1, Max: 16, Doc: "Requests at a time; 1 keeps the order"},
+			trimmed("content_type", "For messages without a `Content-Type` header; by default `application/octet-stream`"),
 		}},
 		connectorSecret("password_wo", "The password of `username`"),
 		connectorSecret("tls_key_wo", "The unencrypted PEM key of `tls.certificate`"),
 		connectorSecret("url_wo", "The webhook's URL"),
 		connectorSecret("authorization_wo", "The value of the webhook's `Authorization` header"),
 		connectorSecret("signing_secret_wo", "The webhook's signing secret: `whsec_` and 24 to 64 bytes in base64"),
+		connectorSecret("second_signing_secret_wo", "Signs each request too, so that the receiver can change its secret"),
 		{Name: secretsVersion, Type: kind.Int, Mode: kind.Optional, Local: true,
-			Doc: "Raise it to write the secrets again. A password, key or authorization that is no longer configured is then removed"},
+			Doc: "Raise it to write the secrets again. A password, key, authorization or second signing secret that is no longer configured is then removed"},
 		timeouts(),
 	}, stamps()...),
 }
@@ -168,7 +172,7 @@ func createConnector(ctx context.Context, env *engine.Env, k *engine.Kind, plan 
 // amendConnector sends the secrets when their version changes, and with a new destination, for which the API requires them.
 func amendConnector(_ context.Context, _ *engine.Env, config, state kind.Values, patch api.Object) error {
 	if config[secretsVersion] != state[secretsVersion] {
-		patch["secrets"] = api.Object{"password": nil, "tls_key": nil, "authorization": nil}
+		patch["secrets"] = api.Object{"password": nil, "tls_key": nil, "authorization": nil, "second_signing_secret": nil}
 		addSecrets(patch, config, true)
 	} else if patch["kafka"] != nil || patch["rabbitmq"] != nil || patch["tls"] != nil {
 		addSecrets(patch, config, false)
@@ -177,7 +181,7 @@ func amendConnector(_ context.Context, _ *engine.Env, config, state kind.Values,
 }
 
 func addSecrets(body api.Object, config kind.Values, withSigningSecret bool) {
-	for field, parent := range map[string]string{"password": "secrets", "tls_key": "secrets", "authorization": "secrets", "signing_secret": "secrets", "url": "webhook"} {
+	for field, parent := range map[string]string{"password": "secrets", "tls_key": "secrets", "authorization": "secrets", "signing_secret": "secrets", "second_signing_secret": "secrets", "url": "webhook"} {
 		if known(config, field+"_wo") && (withSigningSecret || field != "signing_secret") {
 			present, _ := body[parent].(api.Object)
 			body[parent] = with(present, field, config[field+"_wo"])

@@ -1,6 +1,6 @@
 import { Link } from '@tanstack/react-router';
 import { Fragment } from 'react';
-import { count, plural } from '../lib/format';
+import { bytes, count, plural } from '../lib/format';
 import { Ago } from '../ui/Ago';
 import type { Connector } from './api';
 import { Guarantee } from './parts';
@@ -32,7 +32,7 @@ export function Progress({ connector }: { connector: Connector }) {
       facts={{
         Lag: status.lag === null ? 'unknown' : plural(status.lag, 'message'),
         Copied: plural(status.copied, 'message'),
-        'Skipped to avoid a loop': status.skipped > 0 && count(status.skipped),
+        Skipped: status.skipped > 0 && count(status.skipped),
         'Dead letters':
           status.dead_lettered > 0 && !isInbound(connector.type) ? (
             <Link
@@ -66,12 +66,14 @@ export function Settings({ connector }: { connector: Connector }) {
         Hosts: mono((kafka?.bootstrap_servers ?? rabbitmq?.hosts)?.join(', ') ?? webhook?.origin),
         Topic: mono(kafka?.topic),
         'Record key': mono(kafka?.key),
+        'Largest request': kafka?.max_request_bytes && bytes(kafka.max_request_bytes),
         'Virtual host': mono(rabbitmq?.vhost),
         Queue: mono(rabbitmq?.queue),
         Exchange: type === 'rabbitmq_out' && mono(remoteName(connector)),
         'Routing key': type === 'rabbitmq_out' && (mono(rabbitmq?.routing_key) || 'the message’s subject'),
         'Repeated message ids': type === 'rabbitmq_in' && (rabbitmq?.deduplicate ? 'dropped' : 'stored'),
         'Requests at a time': webhook?.concurrency,
+        'Content type': mono(webhook?.content_type),
         'User name': mono(kafka?.username ?? rabbitmq?.username),
         'SASL mechanism': kafka?.sasl_mechanism,
         TLS: [tls.enabled ? 'on' : 'off', tls.ca && 'own CA', tls.certificate && 'client certificate']

@@ -14,7 +14,16 @@ import { MoreActions } from '../ui/MoreActions';
 import { PageHead, Section } from '../ui/Page';
 import { Note } from '../ui/states';
 import { CopyTerraform } from '../ui/Terraform';
-import { actOn, CHANGES, type Connector, deleteConnector, testConnector, useChangeDenied, useConnector } from './api';
+import {
+  actOn,
+  CHANGES,
+  type Connector,
+  deleteConnector,
+  skipPosition,
+  testConnector,
+  useChangeDenied,
+  useConnector,
+} from './api';
 import { Progress, Settings } from './ConnectorFacts';
 import { ConnectorState, TestNote } from './parts';
 import { CAUSES, STATES, TYPES } from './words';
@@ -32,6 +41,8 @@ function Detail({ connector }: { connector: Connector }) {
   const { account_id: account, name, stream, paused, status } = connector;
   const denied = useChangeDenied(connector.type);
   const [dialog, setDialog] = useState<'reset' | 'delete' | null>(null);
+  const [skipping, setSkipping] = useState<Blocked | null>(null);
+  const { blocked_at: position, reason, cause } = status;
   const test = useWrite({ changes: [], send: () => testConnector(connector) });
   const toggle = useWrite({ changes: CHANGES, send: () => actOn(connector, paused ? 'resume' : 'pause') });
   const error = toggle.call.error ?? test.call.error;
@@ -92,7 +103,11 @@ function Detail({ connector }: { connector: Connector }) {
           mark={STATES[status.state].state}
           title={status.cause ? CAUSES[status.cause] : 'The connector is not copying'}
           actions={
-            status.cause === 'position_lost' ? (
+            position ? (
+              <Button size="compact" blocked={denied} onClick={() => setSkipping({ position, reason, cause })}>
+                Skip
+              </Button>
+            ) : cause === 'position_lost' ? (
               <Button size="compact" blocked={denied} onClick={() => setDialog('reset')}>
                 Reset
               </Button>
@@ -109,12 +124,38 @@ function Detail({ connector }: { connector: Connector }) {
         <Settings connector={connector} />
       </Section>
       {dialog ? <Confirm connector={connector} action={dialog} onClose={() => setDialog(null)} /> : null}
+      {skipping ? <ConfirmSkip connector={connector} blocked={skipping} onClose={() => setSkipping(null)} /> : null}
     </>
   );
 }
 
+/** What stalled the connector when the dialog opened. The status can change while it is open. */
+type Blocked = Pick<Connector['status'], 'reason' | 'cause'> & { position: string };
+
+function ConfirmSkip({ connector, blocked, onClose }: { connector: Connector; blocked: Blocked; onClose: () => void }) {
+  const refresh = useRefresh();
+  const message = blocked.cause === 'message';
+  return (
+    <DangerDialog
+      opened
+      onClose={onClose}
+      act={message ? 'Skip message' : 'Skip lost records'}
+      title={message ? 'Skip a message of' : 'Skip the lost records of'}
+      name={connector.name}
+      impact={[{ what: 'Messages copied', figure: count(connector.status.copied) }]}
+      consequence={`${blocked.reason} The connector continues without copying ${message ? 'this message' : 'them'}. There is no undo.`}
+      onConfirm={async () => {
+        await skipPosition(connector, blocked.position);
+        noteDone('Skipped.');
+        await refresh(...CHANGES);
+      }}
+    />
+  );
+}
+
 function resetWords({ type, start }: Connector): string {
-  if (type === 'rabbitmq_in') return 'Its counts return to zero, and it continues with the messages in the queue.';
+  if (type === 'rabbitmq_in')
+    return 'Its counts return to zero, and it continues with the messages in the queue. A RabbitMQ stream is copied again from its oldest message.';
   return start === 'all'
     ? 'It starts again with the oldest message, so messages that were already copied are copied again.'
     : 'It continues with new messages. Those not yet copied are skipped.';

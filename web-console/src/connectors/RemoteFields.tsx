@@ -3,6 +3,7 @@ import { inputProps, textProps } from '../lib/form-input';
 import { Choice, Field } from '../ui/Field';
 import { FileTextField } from '../ui/FileTextField';
 import { CheckField, LinesField, Locked, More, SelectField, TextField } from '../ui/FormFields';
+import { SizeField } from '../ui/TypedFields';
 import type { Connector } from './api';
 import type { ConnectorForm } from './connector-form';
 
@@ -71,6 +72,14 @@ function KafkaFields(props: FieldsProps) {
             help="Exactly once needs Kafka transactions."
             {...textProps(form, 'guarantee')}
           />
+          <SizeField
+            label="Largest request"
+            optional
+            unit="B"
+            placeholder="9 MiB, or 1 MB for Azure Event Hubs"
+            help="Set it if the brokers close the connection at larger requests."
+            {...textProps(form, 'max_request_bytes')}
+          />
         </>
       ) : null}
     </>
@@ -97,7 +106,7 @@ function RabbitMqFields(props: FieldsProps) {
             path="queue"
             label="Queue"
             mono
-            help="It must exist. Copied messages leave the queue."
+            help="It must exist. Copied messages leave the queue, unless it is a stream."
           />
           <CheckField
             text="Drop repeats of a message_id"
@@ -155,6 +164,30 @@ function WebhookFields(props: FieldsProps) {
           help="whsec_ and 24 to 64 bytes in base64."
         />
       ) : null}
+      {editing && !form.values.remove_second_signing_secret ? (
+        <SecretField
+          {...props}
+          path="second_signing_secret"
+          label="Second signing secret"
+          help="Signs each request too, so that the receiver can change its secret."
+        />
+      ) : null}
+      {editing?.secrets_set.includes('second_signing_secret') ? (
+        <CheckField
+          text="Stop signing with the second secret"
+          checked={form.values.remove_second_signing_secret}
+          onChange={(on) => form.setFieldValue('remove_second_signing_secret', on)}
+        />
+      ) : null}
+      <TextField
+        form={form}
+        path="content_type"
+        label="Content type"
+        mono
+        optional
+        placeholder="application/octet-stream"
+        help="For messages without a Content-Type header. Many receivers need application/json."
+      />
       <SelectField
         label="Requests at a time"
         help="Only 1 keeps the order of messages."

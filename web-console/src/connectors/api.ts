@@ -63,3 +63,7 @@ export async function testConnector(connector: Connector): Promise<ConnectorTest
 export async function actOn(connector: Connector, action: 'pause' | 'resume' | 'reset'): Promise<void> {
   await api.POST(`${ONE}/actions/${action}`, { params: { path: pathOf(connector) } });
 }
+
+export async function skipPosition(connector: Connector, position: string): Promise<void> {
+  await api.POST(`${ONE}/actions/skip`, { params: { path: pathOf(connector) }, body: { position } });
+}

@@ -1,6 +1,8 @@
 import type { ApiError } from '../api/error';
 import { changesOf } from '../lib/changes';
 import { literalProblem, nameProblem, subjectProblem } from '../lib/subject';
+import { problemOf, valueOf } from '../lib/typed/reading';
+import { readSize } from '../lib/typed/size';
 import type { Connector, ConnectorCreate, ConnectorPatch, ConnectorType } from './api';
 import { isInbound } from './words';
 
@@ -29,6 +31,7 @@ export const EMPTY_CONNECTOR = {
   sasl_mechanism: 'PLAIN' as NonNullable<Kafka['sasl_mechanism']>,
   key: '',
   guarantee: 'exactly_once' as NonNullable<Kafka['guarantee']>,
+  max_request_bytes: '',
   vhost: '',
   queue: '',
   exchange: '',
@@ -36,9 +39,12 @@ export const EMPTY_CONNECTOR = {
   deduplicate: false,
   url: '',
   concurrency: '1',
+  content_type: '',
   authorization: '',
   remove_authorization: false,
   signing_secret: '',
+  second_signing_secret: '',
+  remove_second_signing_secret: false,
 };
 
 export type ConnectorForm = typeof EMPTY_CONNECTOR;
@@ -52,11 +58,14 @@ export function formOf(connector: Connector): ConnectorForm {
     ...Object.fromEntries(stored.filter(([field, value]) => field in EMPTY_CONNECTOR && value != null)),
     hosts: (kafka?.bootstrap_servers ?? rabbitmq?.hosts ?? []).join('\n'),
     tls: tls.enabled ? 'on' : 'off',
+    max_request_bytes: String(kafka?.max_request_bytes ?? ''),
+    content_type: webhook?.content_type ?? '',
     concurrency: String(webhook?.concurrency ?? 1),
   };
 }
 
 const given = (text: string) => text.trim() || undefined;
+const requestSize = (form: ConnectorForm) => readSize(form.max_request_bytes, 'B');
 
 /** People also write a prefix as `orders.` or `orders.>`. */
 export const prefixOf = (form: ConnectorForm): string => form.subject_prefix.replace(/\.[>*]?$/, '');
@@ -81,13 +90,26 @@ function remoteOf(form: ConnectorForm): Pick<ConnectorCreate, 'kafka' | 'rabbitm
     case 'kafka_in':
       return { kafka };
     case 'kafka_out':
-      return { kafka: { ...kafka, key: given(form.key), guarantee: form.guarantee } };
+      return {
+        kafka: {
+          ...kafka,
+          key: given(form.key),
+          guarantee: form.guarantee,
+          max_request_bytes: valueOf(requestSize(form)) ?? undefined,
+        },
+      };
     case 'rabbitmq_in':
       return { rabbitmq: { ...rabbitmq, queue: form.queue, deduplicate: form.deduplicate } };
     case 'rabbitmq_out':
       return { rabbitmq: { ...rabbitmq, exchange: given(form.exchange), routing_key: given(form.routing_key) } };
     case 'webhook_out':
-      return { webhook: { url: given(form.url), concurrency: Number(form.concurrency) } };
+      return {
+        webhook: {
+          url: given(form.url),
+          concurrency: Number(form.concurrency),
+          content_type: given(form.content_type),
+        },
+      };
   }
 }
 
@@ -112,7 +134,11 @@ export function toConnector(form: ConnectorForm): ConnectorCreate {
     secrets: {
       tls_key: pem(form.tls_key),
       ...(webhook
-        ? { authorization: given(form.authorization), signing_secret: given(form.signing_secret) }
+        ? {
+            authorization: given(form.authorization),
+            signing_secret: given(form.signing_secret),
+            second_signing_secret: given(form.second_signing_secret),
+          }
         : { password: form.password || undefined }),
     },
   };
@@ -136,6 +162,7 @@ export function toPatch(connector: Connector, form: ConnectorForm): ConnectorPat
     password: !form.username && !form.password && !form.hosts.includes('@'),
     tls_key: !after.tls?.certificate,
     authorization: form.remove_authorization,
+    second_signing_secret: form.remove_second_signing_secret,
   };
   const removed = connector.secrets_set.filter((secret) => unused[secret]).map((secret) => [secret, null]);
   return mergePatch(toConnector(formOf(connector)), {
@@ -150,6 +177,7 @@ export function formErrors(form: ConnectorForm, editing: boolean): Errors {
   if (form.type !== 'webhook_out') errors.hosts = needed(form.hosts, 'A host');
   else if (!editing) errors.url = needed(form.url, 'A URL');
   if (form.type.startsWith('kafka')) errors.topic = needed(form.topic, 'A topic');
+  if (form.type === 'kafka_out') errors.max_request_bytes = problemOf(requestSize(form));
   if (form.type === 'rabbitmq_in') errors.queue = needed(form.queue, 'A queue');
   if (form.on_error === 'dead_letter') errors.dead_letter_subject = literalProblem(form.dead_letter_subject);
   if (isInbound(form.type)) {

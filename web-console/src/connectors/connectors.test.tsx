@@ -58,6 +58,17 @@ it('says why it stalled and what a reset repeats', async () => {
   await screen.findByText('Running');
 });
 
+it('skips the message at which it stalled', async () => {
+  const state = emptyState();
+  const stalled = { state: 'stalled', cause: 'message', reason: 'Too large.', blocked_at: '0:5' } as const;
+  state.connectors.push({ ...CONNECTOR, status: { ...CONNECTOR.status, ...stalled } });
+  const { api, user } = renderApp(`${PATH}/${CONNECTOR.id}`, state);
+  await user.click(await screen.findByText('Skip'));
+  await user.type(await screen.findByLabelText(/to go on/), `${CONNECTOR.name}{Enter}`);
+  await screen.findByText('Running');
+  expect(api.calls.filter((call) => call.includes('/actions/'))).toEqual([expect.stringMatching(/skip$/)]);
+});
+
 it('marks the field that the server refuses, and overwrites no other edit', async () => {
   const { api, state, user } = renderApp(`${PATH}/${CONNECTOR.id}/edit`, addConnectors(emptyState()));
   const more = {

@@ -1,4 +1,4 @@
-import { type Attribute, flag, list, needed, number, object, reference, text } from './attributes';
+import { type Attribute, flag, list, needed, number, object, reference, size, text } from './attributes';
 
 export const CONNECTOR: readonly Attribute[] = [
   reference('account', 'account_id'),
@@ -19,6 +19,7 @@ export const CONNECTOR: readonly Attribute[] = [
     text('username'),
     text('key', { default: 'subject' }),
     text('guarantee', { default: 'exactly_once' }),
+    size('max_request_bytes'),
   ]),
   object('rabbitmq', [
     list('hosts'),
@@ -29,7 +30,7 @@ export const CONNECTOR: readonly Attribute[] = [
     text('routing_key'),
     flag('deduplicate'),
   ]),
-  object('webhook', [number('concurrency', 1)]),
+  object('webhook', [number('concurrency', 1), text('content_type')]),
 ];
 
 /** Returns a comment line that names the write-only attributes whose values the API does not return. */

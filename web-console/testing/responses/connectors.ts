@@ -30,6 +30,7 @@ export const CONNECTOR: Connector = {
     state: 'running',
     cause: null,
     reason: null,
+    blocked_at: null,
     lag: 0,
     last_success_at: null,
     last_error: null,
@@ -41,7 +42,7 @@ export const CONNECTOR: Connector = {
   ...stamps(0),
 };
 
-const WEBHOOK = { kafka: null, webhook: { origin: 'https://hooks.example.com', concurrency: 1 } };
+const WEBHOOK = { kafka: null, webhook: { origin: 'https://hooks.example.com', concurrency: 1, content_type: null } };
 
 /** Adds a stalled connector and a running one. */
 export function addConnectors(state: TestingState): TestingState {
@@ -79,6 +80,7 @@ export const connectorsRoutes = [
     'DELETE /{connector}': ({ state, id }) => remove(state.connectors, (one) => one.id === id),
     'POST /{connector}/actions/test': () => ({ ok: true, cause: null, message: 'The topic has 6 partitions.' }),
     'POST /{connector}/actions/resume': (call) => Object.assign(read(call), { paused: false }),
+    'POST /{connector}/actions/skip': (call) => Object.assign(read(call), { status: CONNECTOR.status }),
     'POST /{connector}/actions/reset': (call) => Object.assign(read(call), { status: CONNECTOR.status }),
   }),
 ];
