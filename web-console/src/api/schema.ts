@@ -375,6 +375,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/accounts/{account}/connectors/{connector}/actions/skip": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Skip what stalls a connector
+         * @description It leaves out the one message that cannot pass, or the records that the source has lost, and continues. The answer is 409 unless `position` is the status's `blocked_at`.
+         */
+        post: operations["skipConnectorPosition"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/accounts/{account}/connectors/{connector}/actions/test": {
         parameters: {
             query?: never;
@@ -6083,7 +6103,7 @@ export interface components {
             rabbitmq: components["schemas"]["ConnectorRabbitMq"] | null;
             webhook: components["schemas"]["ConnectorWebhook"] | null;
             /** @description The secrets that are stored. */
-            secrets_set: ("password" | "tls_key" | "authorization" | "url" | "signing_secret")[];
+            secrets_set: ("password" | "tls_key" | "authorization" | "url" | "signing_secret" | "second_signing_secret")[];
             /** @description A webhook's generated signing secret. Only the answer to the creation has it. */
             signing_secret: string | null;
             paused: boolean;
@@ -6147,6 +6167,11 @@ export interface components {
              * @enum {string|null}
              */
             guarantee?: "exactly_once" | "at_least_once" | null;
+            /**
+             * Format: int64
+             * @description For `kafka_out`: the largest request that the brokers accept. By default 9 MiB, or 1,000,000 for Azure Event Hubs.
+             */
+            max_request_bytes?: number | null;
         };
         ConnectorPage: {
             data: components["schemas"]["Connector"][];
@@ -6202,6 +6227,12 @@ export interface components {
             authorization?: string | null;
             /** @description `whsec_` and 24 to 64 bytes in base64. A new webhook without it gets a generated one. */
             signing_secret?: string | null;
+            /** @description Signs each request too, so that the receiver can change its secret. */
+            second_signing_secret?: string | null;
+        };
+        ConnectorSkip: {
+            /** @description The status's `blocked_at`. */
+            position: string;
         };
         ConnectorStatus: {
             /** @enum {string} */
@@ -6210,6 +6241,8 @@ export interface components {
             cause: "name_lookup" | "address_denied" | "unreachable" | "tls" | "login" | "not_found" | "permission" | "destination" | "message" | "position_lost" | "stream" | "internal" | null;
             /** @description Why it is not running. */
             reason: string | null;
+            /** @description Names the message or the missing records at which it stalls, if `skip` can pass them. */
+            blocked_at: string | null;
             /**
              * Format: int64
              * @description The messages still to copy, when known.
@@ -6228,7 +6261,7 @@ export interface components {
             copied: number;
             /**
              * Format: int64
-             * @description Messages that came from the connector's own stream.
+             * @description Messages left out as loops or repeated ids, or by `skip`.
              */
             skipped: number;
             /** Format: int64 */
@@ -6253,6 +6286,8 @@ export interface components {
             origin: string;
             /** Format: int64 */
             concurrency: number;
+            /** @description For messages without a `Content-Type` header. By default `application/octet-stream`. */
+            content_type: string | null;
         };
         ConnectorWebhookInput: {
             /** @description Required at the creation. */
@@ -6262,6 +6297,11 @@ export interface components {
              * @description Requests at a time. The default of 1 keeps the order.
              */
             concurrency?: number | null;
+            /**
+             * @description For messages without a `Content-Type` header. By default `application/octet-stream`.
+             * @example application/json
+             */
+            content_type?: string | null;
         };
         Consumer: {
             name: components["schemas"]["ConsumerName"];
@@ -12709,6 +12749,39 @@ export interface operations {
             cookie?: never;
         };
         requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Connector"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    skipConnectorPosition: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                connector: components["parameters"]["Connector"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ConnectorSkip"];
+            };
+        };
         responses: {
             /** @description OK */
             200: {
