@@ -69,15 +69,18 @@
     <kafka.version>4.4.0</kafka.version>
     <keycloak.version>26.7.3</keycloak.version>
     <metrics-core.version>4.2.37</metrics-core.version>
-    <netty.version>4.2.18.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <openhtmltopdf.version>1.1.31</openhtmltopdf.version>
     <pcollections.version>5.0.0</pcollections.version>
     <paho.version>1.2.5</paho.version>
     <picocli.version>4.7.7</picocli.version>
-    <prometheus.version>1.4.3</prometheus.version>
+    <postgresql.version>42.7.15</postgresql.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>3.25.5</protobuf.version>
     <quarkus.version>3.33.2</quarkus.version>
+    <!-- Replaces the Netty of the Quarkus BOM, which has known vulnerabilities. Quarkus 3 needs the 4.1 line. -->
+    <quarkus-netty.version>4.1.142.Final</quarkus-netty.version>
     <re2j.version>1.8</re2j.version>
     <slf4j.version>2.0.20</slf4j.version>
     <stripe.version>31.1.0</stripe.version>
@@ -163,6 +166,18 @@
         <version>${junit.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.prometheus</groupId>
+        <artifactId>prometheus-metrics-bom</artifactId>
+        <version>${prometheus.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>org.postgresql</groupId>
+        <artifactId>postgresql</artifactId>
+        <version>${postgresql.version}</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>

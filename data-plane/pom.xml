@@ -70,7 +70,7 @@
         <artifactId>penstock-testkit</artifactId>
         <version>${project.version}</version>
       </dependency>
-      <!-- The newest Netty whose native jars resolve; Vert.x would pull a newer one without them. -->
+      <!-- One version for the Netty of Vert.x, of amqp-client and of the native jars. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>

@@ -13,7 +13,6 @@
   <properties>
     <angus-mail.version>2.0.5</angus-mail.version>
     <commons-compress.version>1.28.0</commons-compress.version>
-    <postgresql.version>42.7.14</postgresql.version>
     <subethasmtp.version>7.2.0</subethasmtp.version>
     <xz.version>1.12</xz.version>
   </properties>
@@ -34,7 +33,6 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
-      <version>${postgresql.version}</version>
     </dependency>
     <dependency>
       <groupId>org.apache.commons</groupId>

@@ -12,7 +12,6 @@
   <name>Penstock admin: the operator's command</name>
   <properties>
     <cron-utils.version>9.2.1</cron-utils.version>
-    <postgresql.version>42.7.14</postgresql.version>
     <tink.version>1.24.0</tink.version>
   </properties>
   <dependencies>
@@ -57,7 +56,6 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
-      <version>${postgresql.version}</version>
     </dependency>
     <dependency>
       <groupId>com.google.crypto.tink</groupId>
