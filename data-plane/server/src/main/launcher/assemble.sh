@@ -12,8 +12,10 @@ lib=$dist/lib
 mkdir -p "$lib/native"
 printf '%s\n' "$java_home" >"$lib/java-home"
 
-# Maven leaves our jars of an earlier version here, and their classes would win in the merge.
-find "$target/libraries" -name 'penstock-*.jar' ! -name "*-${jar#penstock-server-}" -delete
+# Maven leaves jars of earlier versions here, and their classes would win in the merge.
+for library in "$target"/libraries/*.jar; do
+    grep -qF "libraries/${library##*/}" "$target/libraries.txt" || rm "$library"
+done
 jars="$target/$jar $(ls "$target"/libraries/*.jar | LC_ALL=C sort)"
 jvm_flags=$(sed -e 's/#.*//' "$here/jvm-flags" | tr '\n' ' ')
 # The JVM does not notice that a jar has changed under its cache: the names of both have to.
