@@ -16,6 +16,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.eclipse.microprofile.config.ConfigProvider;
 import org.junit.jupiter.api.Test;
 
 @QuarkusTest
@@ -51,6 +52,15 @@ class OperatorMetricsTest extends ApiTest {
                         "jvm_memory_used_bytes")
                 .doesNotContain(tenant.accountPath(), tenant.org())
                 .doesNotContainIgnoringCase("invented");
+    }
+
+    @Test
+    void theAlertRulesLearnWhetherConnectorWorkersAreExpected() {
+        boolean enabled = ConfigProvider.getConfig()
+                .getOptionalValue("penstock.statement.connectors-secret", String.class)
+                .isPresent();
+        String line = "\npenstock_connectors_enabled " + (enabled ? 1 : 0);
+        Await.until(Duration.ofMinutes(1), () -> bean(MetricsPage.class).text().contains(line) ? true : null);
     }
 
     private int status(String method, String path) throws Exception {
