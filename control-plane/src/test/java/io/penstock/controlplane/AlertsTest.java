@@ -292,6 +292,45 @@ class AlertsTest extends ApiTest {
     }
 
     @Test
+    void slackGetsAtMostOneNoticeASecond() {
+        String id = api.post(channels(tenant), Map.of("name", "chat", "type", "slack", "slack_url", receiver.url()))
+                .text("id");
+        IntStream.range(0, 3).forEach(_ -> api.post(channels(tenant) + "/" + id + "/actions/test", null));
+
+        finished(id, 3);
+        List<TestingReceiver.Request> got = receiver.requests();
+        for (int i = 1; i < 3; i++) {
+            assertThat(got.get(i).at()).isAfterOrEqualTo(got.get(i - 1).at().plusSeconds(1));
+        }
+    }
+
+    @Test
+    void retryAfterHoldsTheWholeChannelUntilItIsChanged() {
+        String hook = webhook(tenant, receiver.url()).text("id");
+        String path = channels(tenant) + "/" + hook;
+        lagRule("0s", hook);
+        receiver.askForPause("1800");
+        lag(0, 50);
+        Await.until(PATIENT, () -> deliveries(hook).at("/0/status").isInt() ? true : null);
+        assertThat(Instant.parse(deliveries(hook).at("/0/next_attempt_at").asText()))
+                .isAfterOrEqualTo(receiver.requests().getFirst().at().plusSeconds(1800));
+
+        receiver.answerWith(200);
+        api.post(path + "/actions/test", null);
+        // The rounds that deliver to a second channel pass over the paused one.
+        String other = channel("mail", tenant.email()).text("id");
+        for (int sent = 1; sent <= 2; sent++) {
+            api.post(channels(tenant) + "/" + other + "/actions/test", null);
+            finished(other, sent);
+        }
+        assertThat(receiver.requests()).hasSize(1);
+
+        api.patch(path, Map.of("url", receiver.url() + "/new"));
+        Await.until(PATIENT, () -> receiver.requests().size() == 2 ? true : null);
+        api.delete(path);
+    }
+
+    @Test
     void pagerDutyResolvesWhatItTriggeredAndKeepsItsKey() throws SQLException {
         String key = "R0".repeat(16);
         String id = api.post(

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,9 +24,10 @@ public final class TestingReceiver implements AutoCloseable {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile int status = 204;
     private volatile String location;
+    private volatile String retryAfter;
     private volatile boolean silent;
 
-    public record Request(String target, com.sun.net.httpserver.Headers headers, String body) {}
+    public record Request(String target, com.sun.net.httpserver.Headers headers, String body, Instant at) {}
 
     public TestingReceiver(String address) throws IOException {
         this(HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral(address), 0), 0));
@@ -60,6 +62,11 @@ public final class TestingReceiver implements AutoCloseable {
         status = next;
     }
 
+    public void askForPause(String header) {
+        retryAfter = header;
+        status = 429;
+    }
+
     public void redirectTo(String url) {
         status = 307;
         location = url;
@@ -73,13 +80,17 @@ public final class TestingReceiver implements AutoCloseable {
         try (exchange) {
             int answer = status;
             String body = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
-            requests.add(new Request(exchange.getRequestURI().toString(), exchange.getRequestHeaders(), body));
+            requests.add(new Request(
+                    exchange.getRequestURI().toString(), exchange.getRequestHeaders(), body, Instant.now()));
             if (silent) {
                 closed.join();
                 return;
             }
             if (location != null) {
                 exchange.getResponseHeaders().add("Location", location);
+            }
+            if (retryAfter != null) {
+                exchange.getResponseHeaders().add("Retry-After", retryAfter);
             }
             exchange.sendResponseHeaders(answer, -1);
         }

@@ -196,6 +196,8 @@ class Channels {
     private void save(Scope scope, String verb, ChannelEntity row) {
         row.updatedAt = clock.instant();
         rows.flush();
+        // A pause that the former receiver asked for must not hold up a new one.
+        rows.resume(row.id);
         record(scope, verb, row);
     }
 

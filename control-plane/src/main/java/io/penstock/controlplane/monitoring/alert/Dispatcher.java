@@ -8,10 +8,12 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.LockModeType;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.LockSupport;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jboss.logging.Logger;
 
@@ -25,6 +27,9 @@ class Dispatcher {
 
     /** Longer than any attempt. A delivery whose process died is tried again after it. */
     private static final Duration LEASE = Duration.ofMinutes(1);
+
+    /** Slack takes one message a second for each webhook. */
+    private static final Duration SLACK_INTERVAL = Duration.ofSeconds(1);
 
     private final Set<String> sending = ConcurrentHashMap.newKeySet();
     private final Tenancy tenancy;
@@ -83,25 +88,50 @@ class Dispatcher {
             Claim claim = next.get();
             if (claim.channel() != null) {
                 Sender.Outcome outcome = sender.send(claim.channel(), claim.delivery());
-                tenancy.runAs(channel.orgId(), _ -> settle(claim.delivery(), outcome));
+                Duration interval = interval(claim.channel());
+                tenancy.runAs(channel.orgId(), _ -> {
+                    pause(channel.channelId(), longer(interval, outcome.retryAfter()));
+                    return settle(claim.delivery(), outcome);
+                });
+                // Waiting here keeps the full rate. After a longer pause, a later round takes the channel up again.
+                LockSupport.parkNanos(interval.toNanos());
             }
         }
+    }
+
+    private static Duration interval(ChannelEntity channel) {
+        return channel.type() == ChannelEntity.Type.SLACK ? SLACK_INTERVAL : Duration.ZERO;
+    }
+
+    private void pause(String channelId, Duration time) {
+        if (time.isPositive()) {
+            channels.pause(channelId, clock.instant().plus(time));
+        }
+    }
+
+    private static Duration longer(Duration one, Duration other) {
+        return Collections.max(List.of(one, other));
     }
 
     private Optional<Claim> claim(DeliveryRepository.Waiting waiting) {
         return tenancy.runAs(
                 waiting.orgId(),
-                _ -> deliveries.next(waiting.channelId(), clock.instant()).map(row -> {
-                    ChannelEntity channel = channels.findById(row.channelId);
-                    Optional<String> obstacle = outbox.obstacle(channel);
-                    if (obstacle.isPresent()) {
-                        finish(row, DeliveryEntity.State.DROPPED, obstacle.get());
-                        return new Claim(row, null);
-                    }
-                    row.attempts++;
-                    row.dueAt = clock.instant().plus(LEASE);
-                    return new Claim(row, channel);
-                }));
+                _ -> channels.lockIfReady(waiting.channelId(), clock.instant())
+                        ? deliveries.next(waiting.channelId(), clock.instant()).map(this::claim)
+                        : Optional.empty());
+    }
+
+    private Claim claim(DeliveryEntity row) {
+        ChannelEntity channel = channels.findById(row.channelId);
+        Optional<String> obstacle = outbox.obstacle(channel);
+        if (obstacle.isPresent()) {
+            finish(row, DeliveryEntity.State.DROPPED, obstacle.get());
+            return new Claim(row, null);
+        }
+        row.attempts++;
+        row.dueAt = clock.instant().plus(LEASE);
+        pause(channel.id, interval(channel));
+        return new Claim(row, channel);
     }
 
     /** A test is tried once. */
@@ -120,7 +150,7 @@ class Dispatcher {
             finish(row, DeliveryEntity.State.FAILED, outcome.error());
         } else {
             row.error = outcome.error();
-            row.dueAt = clock.instant().plus(waits.get(row.attempts - 1));
+            row.dueAt = clock.instant().plus(longer(waits.get(row.attempts - 1), outcome.retryAfter()));
         }
         return null;
     }

@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.monitoring.advisor.StoredJson;
 import io.penstock.controlplane.monitoring.webhook.Webhooks;
 import io.penstock.controlplane.platform.mail.Mails;
+import io.penstock.egress.RetryAfter;
 import io.penstock.egress.WebhookSignature;
 import io.penstock.egress.WebhookUrl;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
@@ -34,8 +36,16 @@ class Sender {
         this.clock = clock;
     }
 
-    /** {@code status} is null without an HTTP answer, and {@code error} is null on success. */
-    record Outcome(Integer status, String error) {}
+    /**
+     * @param status null without an HTTP answer
+     * @param error null on success
+     * @param retryAfter the pause that a refusal asks for, or zero
+     */
+    record Outcome(Integer status, String error, Duration retryAfter) {
+        Outcome(Integer status, String error) {
+            this(status, error, Duration.ZERO);
+        }
+    }
 
     Outcome send(ChannelEntity channel, DeliveryEntity delivery) {
         try {
@@ -105,14 +115,15 @@ class Sender {
     private Outcome post(String url, Map<String, String> headers, String body) {
         return switch (webhooks.post(WebhookUrl.parse(url), headers, body)) {
             case Webhooks.Result.Unanswered(String reason) -> new Outcome(null, reason);
-            case Webhooks.Result.Answered(int status, String _) ->
+            case Webhooks.Result.Answered(int status, String _, String retryAfter) ->
                 new Outcome(
                         status,
                         switch (status / 100) {
                             case 2 -> null;
                             case 3 -> "the receiver answered " + status + ", and redirects are not followed";
                             default -> "the receiver answered " + status;
-                        });
+                        },
+                        status / 100 == 2 ? Duration.ZERO : RetryAfter.pause(retryAfter, clock.instant()));
         };
     }
 }

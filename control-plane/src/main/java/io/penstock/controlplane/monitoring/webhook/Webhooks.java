@@ -35,7 +35,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
  * Calls a tenant's address. It resolves the host once, checks every address, and connects to a checked one. It follows no redirect
- * and reads only the status of a post's answer. Calls block; thread-safe.
+ * and reads no body of a post's answer. Calls block; thread-safe.
  */
 @Singleton
 public class Webhooks {
@@ -52,8 +52,8 @@ public class Webhooks {
 
     /** How an attempt ended. */
     public sealed interface Result {
-        /** {@code body} is empty for a post. */
-        record Answered(int status, String body) implements Result {}
+        /** {@code body} is empty for a post. {@code retryAfter} is that header of a post's answer, or null. */
+        record Answered(int status, String body, String retryAfter) implements Result {}
 
         /** {@code reason} is for the tenant. */
         record Unanswered(String reason) implements Result {}
@@ -108,8 +108,8 @@ public class Webhooks {
         return call(HttpMethod.POST, url, request -> {
             headers.forEach(request::putHeader);
             return request.send(body)
-                    .map(answer ->
-                            new Result.Answered(answer.exceptionHandler(_ -> {}).statusCode(), ""));
+                    .map(answer -> new Result.Answered(
+                            answer.exceptionHandler(_ -> {}).statusCode(), "", answer.getHeader("Retry-After")));
         });
     }
 
@@ -121,7 +121,7 @@ public class Webhooks {
         Promise<Result> result = Promise.promise();
         Buffer body = Buffer.buffer();
         answer.exceptionHandler(result::tryFail)
-                .endHandler(_ -> result.tryComplete(new Result.Answered(answer.statusCode(), body.toString())))
+                .endHandler(_ -> result.tryComplete(new Result.Answered(answer.statusCode(), body.toString(), null)))
                 .handler(chunk -> {
                     if (body.length() + chunk.length() > maxBytes) {
                         result.tryComplete(new Result.Unanswered("the answer is longer than " + maxBytes + " bytes"));

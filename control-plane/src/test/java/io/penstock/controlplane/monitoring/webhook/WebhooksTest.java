@@ -55,7 +55,7 @@ class WebhooksTest {
     void connectsToTheCheckedAddressAfterOneLookup() {
         resolver.set("hooks.test", TestingReceiver.ALLOWED);
         assertThat(post(webhooks, "http://hooks.test:" + outside.port() + "/a?b=c"))
-                .isEqualTo(new Webhooks.Result.Answered(204, ""));
+                .isEqualTo(new Webhooks.Result.Answered(204, "", null));
         assertThat(resolver.asked()).containsExactly("hooks.test");
         TestingReceiver.Request got = outside.requests().getFirst();
         assertThat(List.of(got.target(), got.body(), got.headers().getFirst("Host")))
@@ -93,7 +93,7 @@ class WebhooksTest {
     @Test
     void followsNoRedirect() {
         outside.redirectTo(inside.url());
-        assertThat(post(webhooks, outside.url())).isEqualTo(new Webhooks.Result.Answered(307, ""));
+        assertThat(post(webhooks, outside.url())).isEqualTo(new Webhooks.Result.Answered(307, "", null));
     }
 
     @Test
@@ -137,7 +137,7 @@ class WebhooksTest {
         resolver.set("other.test", TestingReceiver.ALLOWED);
         try (TestingReceiver secure = TestingReceiver.withTls(context)) {
             assertThat(post(trusting, "https://hooks.test:" + secure.port()))
-                    .isEqualTo(new Webhooks.Result.Answered(204, ""));
+                    .isEqualTo(new Webhooks.Result.Answered(204, "", null));
             assertThat(post(trusting, "https://other.test:" + secure.port()).toString())
                     .contains("TLS handshake");
             assertThat(post(webhooks, "https://hooks.test:" + secure.port()).toString())
