@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -140,6 +141,10 @@ public final class Training {
                 %s""".formatted(port, name, work, work.resolve(name), more));
         ProcessBuilder builder = new ProcessBuilder(server.toString(), "-c", configuration.toString()).inheritIO();
         builder.environment().put("PENSTOCK_JAVA_OPTS", jvmOptions);
+        // A JVM rejects a cache that was trained with another size of references, as a heap above 32 GiB has.
+        builder.environment().put("PENSTOCK_MEMORY", "4GiB");
+        // The builder's own options could choose such a heap too, or another collector.
+        builder.environment().keySet().removeAll(List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
         return builder.start();
     }
 

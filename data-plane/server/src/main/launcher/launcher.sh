@@ -103,8 +103,12 @@ size_memory "" || exit 1
 
 set -- -cp "$home/lib/@NAME@.jar" -Djava.library.path="$home/lib/native" io.penstock.server.Main "$@"
 # The cache belongs to exactly this jar and JDK; without a fitting one the server only starts more slowly.
+# The JVM's own warning is off, because it goes to the standard output. The server logs a rejected cache instead.
+case ${PENSTOCK_AOT-} in
+    *[Oo][Ff][Ff]*) cache= ;;
+esac
 if [ -r "$cache" ]; then
-    set -- -XX:AOTCache="$cache" -Xlog:aot=off -Xlog:cds=off "$@"
+    set -- -XX:AOTCache="$cache" -Dpenstock.startupCache="$cache" -Xlog:aot=off -Xlog:cds=off "$@"
     # Later JDKs lack the delay factors.
     if [ "$java_version" = 25 ]; then
         tuning="$tuning -XX:+UnlockDiagnosticVMOptions -XX:Tier0ProfileDelayFactor=1 -XX:Tier0ProfilingStartPercentage=100000 $tiers"

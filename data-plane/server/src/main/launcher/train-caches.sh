@@ -13,7 +13,9 @@ case ${1-} in
     '' | --again) ;;
     *) echo "usage: train-caches [--again]" >&2 && exit 2 ;;
 esac
-[ "${PENSTOCK_AOT:-on}" = on ] || exit 0
+case ${PENSTOCK_AOT-} in
+    *[Oo][Ff][Ff]*) exit 0 ;;
+esac
 if [ "${1-}" = --again ]; then
     rm -f "$caches.alone.aot" "$caches.cluster.aot"
 fi

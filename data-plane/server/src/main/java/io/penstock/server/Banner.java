@@ -23,6 +23,13 @@ final class Banner {
         if (memory.warning() != null) {
             log.warn(memory.warning());
         }
+        String cache = System.getProperty("penstock.startupCache");
+        // A JVM that rejects its cache shares no classes at all.
+        if (cache != null && !System.getProperty("java.vm.info", "").contains("sharing")) {
+            log.warn("The start-up cache " + cache + " is not in use, so the node is slower in its first minute."
+                    + " It fits only the JDK and jar that trained it (run train-caches --again), a heap below 32 GiB,"
+                    + " and a collector other than ZGC. PENSTOCK_AOT=off starts without it");
+        }
         if (options.configFile() != null) {
             log.info("Using configuration file: " + options.configFile() + " (" + options.configDigest() + ")");
         }
