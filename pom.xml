@@ -122,6 +122,11 @@
       </dependency>
       <dependency>
         <groupId>io.penstock</groupId>
+        <artifactId>penstock-aws-role</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.penstock</groupId>
         <artifactId>penstock-claims</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -14,6 +14,7 @@
   <modules>
     <module>protocol</module>
     <module>egress</module>
+    <module>aws-role</module>
     <module>claims</module>
     <module>statement</module>
     <module>connector-api</module>

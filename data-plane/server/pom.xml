@@ -25,6 +25,10 @@
     </dependency>
     <dependency>
       <groupId>io.penstock</groupId>
+      <artifactId>penstock-aws-role</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.penstock</groupId>
       <artifactId>penstock-claims</artifactId>
     </dependency>
     <dependency>

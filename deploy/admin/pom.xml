@@ -17,6 +17,10 @@
   <dependencies>
     <dependency>
       <groupId>io.penstock</groupId>
+      <artifactId>penstock-aws-role</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.penstock</groupId>
       <artifactId>penstock-claims</artifactId>
     </dependency>
     <dependency>

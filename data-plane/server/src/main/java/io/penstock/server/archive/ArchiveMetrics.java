@@ -34,6 +34,10 @@ public final class ArchiveMetrics {
         scrape.counter("penstock_archive_rewrites", "Rewritten objects.", jobs.rewrites());
         scrape.counter("penstock_archive_deleted_objects", "Deleted objects.", jobs.deletedObjects());
         scrape.counter(
+                "penstock_archive_kept_versions",
+                "Deleted objects that the bucket keeps as old versions.",
+                objects.keptVersions());
+        scrape.counter(
                 "penstock_archive_job_failures", "Failed probes, uploads, rewrites and sweeps.", jobs.failures());
         scrape.gauge(
                 "penstock_archive_failing_streams", "Streams whose latest archive job failed.", jobs.failingStreams());

@@ -18,9 +18,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.xml.parsers.DocumentBuilder;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
@@ -30,6 +33,7 @@ import software.amazon.awssdk.http.SdkHttpRequest;
 
 /** Objects below a prefix of an S3 bucket. */
 public final class S3Objects implements ObjectStore {
+    private static final Logger LOG = LoggerFactory.getLogger(S3Objects.class);
     private static final int RANGE_NOT_SATISFIABLE = 416;
     private static final int MAX_PAGE_BYTES = 4 << 20;
 
@@ -37,7 +41,11 @@ public final class S3Objects implements ObjectStore {
     private final Path spool;
     private final SpoolRoom room;
     private final Duration timeout;
+    private final AtomicLong keptVersions = new AtomicLong();
     private volatile S3Requests requests;
+
+    /** Whether an answer has shown that the bucket keeps versions. A node puts its marker before it deletes anything. */
+    private volatile boolean versioned;
 
     /**
      * @param spool an existing folder for the temporary files of uploads
@@ -86,7 +94,12 @@ public final class S3Objects implements ObjectStore {
             SdkHttpRequest request = requests.to(SdkHttpMethod.PUT, prefix + name)
                     .putHeader("Content-Type", "application/octet-stream")
                     .build();
-            requests.send(request, body).getInputStream().close();
+            HttpURLConnection response = requests.send(request, body);
+            String version = response.getHeaderField("x-amz-version-id");
+            if (version != null && !version.equals("null")) {
+                versioned = true;
+            }
+            response.getInputStream().close();
         }
     }
 
@@ -125,7 +138,7 @@ public final class S3Objects implements ObjectStore {
         List<String> names = new ArrayList<>();
         String token = "";
         while (true) {
-            Element page = page(request.build());
+            Element page = page(request.build(), "ListBucket");
             for (String tag : List.of("Key", "Prefix")) {
                 // The filter drops the echoed prefix and the marker objects that consoles create for folders.
                 texts(page, tag).stream()
@@ -144,7 +157,7 @@ public final class S3Objects implements ObjectStore {
         }
     }
 
-    private Element page(SdkHttpRequest request) throws IOException {
+    private Element page(SdkHttpRequest request, String rootTag) throws IOException {
         try (InputStream in = requests.send(request, null).getInputStream()) {
             DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultInstance();
             factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
@@ -152,7 +165,7 @@ public final class S3Objects implements ObjectStore {
             parser.setErrorHandler(new DefaultHandler());
             Element page = parser.parse(new ByteArrayInputStream(in.readNBytes(MAX_PAGE_BYTES)))
                     .getDocumentElement();
-            if (!page.getTagName().startsWith("ListBucket")) {
+            if (!page.getTagName().startsWith(rootTag)) {
                 throw new SAXException("unexpected <" + page.getTagName() + ">");
             }
             return page;
@@ -170,16 +183,71 @@ public final class S3Objects implements ObjectStore {
         return texts;
     }
 
+    /**
+     * Deletes all versions. If the bucket refuses that for good, the object is only hidden, and counted in
+     * {@link #keptVersions}.
+     */
     @Override
     public void delete(String name) throws IOException {
+        String key = prefix + name;
+        if (!versioned) {
+            if (!sendDelete(requests.to(SdkHttpMethod.DELETE, key))) {
+                return;
+            }
+            versioned = true;
+        }
         try {
-            requests.send(requests.to(SdkHttpMethod.DELETE, prefix + name).build(), null)
-                    .getInputStream()
-                    .close();
+            deleteVersions(key);
+        } catch (S3Requests.RefusedException e) {
+            if (e.isTemporary()) {
+                throw e;
+            }
+            if (sendDelete(requests.to(SdkHttpMethod.DELETE, key)) && keptVersions.getAndIncrement() == 0) {
+                LOG.warn(
+                        "the archive's bucket keeps deleted objects and erased messages as old versions; allow"
+                                + " s3:ListBucketVersions and s3:DeleteObjectVersion, and use no object lock ({})",
+                        e.getMessage());
+            }
+        }
+    }
+
+    /** The newest version goes last, so an object whose deletion is cut off is still listed, and is deleted again. */
+    private void deleteVersions(String key) throws IOException {
+        SdkHttpRequest request = requests.to(SdkHttpMethod.GET, "")
+                .putRawQueryParameter("versions", "")
+                .putRawQueryParameter("prefix", key)
+                .build();
+        // An object is put once, or again after a lost answer, so its versions fit on the first page.
+        Element page = page(request, "ListVersions");
+        for (String tag : List.of("Version", "DeleteMarker")) {
+            NodeList entries = page.getElementsByTagName(tag);
+            for (int i = entries.getLength() - 1; i >= 0; i--) {
+                Element entry = (Element) entries.item(i);
+                if (texts(entry, "Key").contains(key)) {
+                    String id = String.join("", texts(entry, "VersionId"));
+                    sendDelete(requests.to(SdkHttpMethod.DELETE, key).putRawQueryParameter("versionId", id));
+                }
+            }
+        }
+    }
+
+    /** Sends a deletion, and returns whether the answer names a delete marker. */
+    private boolean sendDelete(SdkHttpRequest.Builder deletion) throws IOException {
+        try {
+            HttpURLConnection response = requests.send(deletion.build(), null);
+            boolean marker = Boolean.parseBoolean(response.getHeaderField("x-amz-delete-marker"));
+            response.getInputStream().close();
+            return marker;
         } catch (S3Requests.RefusedException e) {
             if (!e.isMissingObject()) {
                 throw e;
             }
+            return false;
         }
+    }
+
+    @Override
+    public long keptVersions() {
+        return keptVersions.get();
     }
 }

@@ -1,5 +1,6 @@
 package io.penstock.server.archive;
 
+import io.penstock.awsrole.RoleKeys;
 import io.penstock.server.config.ArchiveSettings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -56,6 +57,12 @@ final class S3Requests {
             this.code = code;
         }
 
+        boolean isTemporary() {
+            return status == TOO_MANY_REQUESTS
+                    || (status >= HttpURLConnection.HTTP_INTERNAL_ERROR
+                            && status != HttpURLConnection.HTTP_NOT_IMPLEMENTED);
+        }
+
         boolean isMissingObject() {
             return status == HttpURLConnection.HTTP_NOT_FOUND && !code.equals("NoSuchBucket");
         }
@@ -64,7 +71,9 @@ final class S3Requests {
     private final ArchiveSettings.Bucket bucket;
     private final int timeoutMillis;
     private final AwsV4HttpSigner signer = AwsV4HttpSigner.create();
-    private final AwsCredentialsIdentity credentials;
+
+    /** Null if the settings have keys, so that the SDK's providers are not loaded. */
+    private final RoleKeys role;
 
     /** Null for the runtime's authorities. */
     private final SSLSocketFactory tls;
@@ -73,9 +82,7 @@ final class S3Requests {
     S3Requests(ArchiveSettings.Bucket bucket, Duration timeout) {
         this.bucket = bucket;
         this.timeoutMillis = (int) timeout.toMillis();
-        this.credentials = bucket.sessionToken().isEmpty()
-                ? AwsCredentialsIdentity.create(bucket.accessKey(), bucket.secretKey())
-                : AwsSessionCredentialsIdentity.create(bucket.accessKey(), bucket.secretKey(), bucket.sessionToken());
+        this.role = bucket.role() == null ? null : new RoleKeys(bucket.role(), bucket.region());
         this.tls = bucket.authorities().isEmpty() ? null : trusting(bucket.authorities());
     }
 
@@ -109,12 +116,12 @@ final class S3Requests {
      * @return a successful response, whose input stream the caller closes
      */
     HttpURLConnection send(SdkHttpRequest request, FileChannel body) throws IOException {
+        AwsCredentialsIdentity credentials = credentials();
         for (int attempt = 1; ; attempt++) {
             try {
-                return sendOnce(request, body);
+                return sendOnce(open(request, credentials), request, body);
             } catch (RefusedException e) {
-                boolean temporary = e.status >= HttpURLConnection.HTTP_INTERNAL_ERROR || e.status == TOO_MANY_REQUESTS;
-                if (!temporary || attempt == MAX_ATTEMPTS) {
+                if (!e.isTemporary() || attempt == MAX_ATTEMPTS) {
                     throw e;
                 }
             } catch (IOException e) {
@@ -126,8 +133,17 @@ final class S3Requests {
         }
     }
 
-    private HttpURLConnection sendOnce(SdkHttpRequest request, FileChannel body) throws IOException {
-        HttpURLConnection connection = open(request);
+    private AwsCredentialsIdentity credentials() throws IOException {
+        if (role != null) {
+            return role.current();
+        }
+        return bucket.sessionToken().isEmpty()
+                ? AwsCredentialsIdentity.create(bucket.accessKey(), bucket.secretKey())
+                : AwsSessionCredentialsIdentity.create(bucket.accessKey(), bucket.secretKey(), bucket.sessionToken());
+    }
+
+    private HttpURLConnection sendOnce(HttpURLConnection connection, SdkHttpRequest request, FileChannel body)
+            throws IOException {
         if (body != null) {
             upload(connection, body);
         }
@@ -145,7 +161,7 @@ final class S3Requests {
         }
     }
 
-    private HttpURLConnection open(SdkHttpRequest request) throws IOException {
+    private HttpURLConnection open(SdkHttpRequest request, AwsCredentialsIdentity credentials) throws IOException {
         // The payload is not hashed: objects are authenticated by their encryption, and read back.
         SdkHttpRequest signed = signer.sign(signing -> signing.identity(credentials)
                         .request(request)

@@ -1,5 +1,6 @@
 package io.penstock.server.config;
 
+import io.penstock.awsrole.AwsRole;
 import io.penstock.broker.tls.PemFiles;
 import io.penstock.protocol.Durations;
 import io.penstock.server.config.syntax.ConfigException;
@@ -23,7 +24,8 @@ import java.util.stream.Stream;
 /** Reads {@code jetstream.archive}. */
 final class ArchiveReader extends BlockReader {
     private static final List<String> REQUIRED = List.of("endpoint", "bucket", "access_key", "secret_key");
-    private static final Set<String> OPTIONAL = Set.of("dir", "prefix", "region", "session_token", "ca_file");
+    private static final List<String> REQUIRED_WITH_ROLE = List.of("endpoint", "bucket");
+    private static final Set<String> OPTIONAL = Set.of("dir", "prefix", "region", "session_token", "role", "ca_file");
     private static final String NAME = "\\w[\\w.-]*";
     private static final String PRINTABLE = "\\p{Graph}*";
     private static final Duration MAX_GRACE = Duration.ofDays(30);
@@ -101,11 +103,13 @@ final class ArchiveReader extends BlockReader {
     }
 
     private ArchiveSettings.Place bucket(ConfigValue block) throws ConfigException {
-        for (String key : REQUIRED) {
+        AwsRole role = role();
+        for (String key : role == null ? REQUIRED : REQUIRED_WITH_ROLE) {
             if (text(key).isEmpty()) {
                 throw new ConfigException(
                         block.position(),
-                        "archive has no " + key + "; set either dir, or all of " + String.join(", ", REQUIRED));
+                        "archive has no " + key + "; set either dir, or endpoint and bucket with a role"
+                                + " or with access_key and secret_key");
             }
         }
         String prefix = matching("prefix", "/?(" + NAME + "(/|$))*", "must look like \"penstock/eu-1\"")
@@ -119,7 +123,18 @@ final class ArchiveReader extends BlockReader {
                 matching("access_key", PRINTABLE, "must be ASCII without spaces"),
                 text("secret_key"),
                 matching("session_token", PRINTABLE, "must be ASCII without spaces"),
+                role,
                 authorities());
+    }
+
+    /** Null if no role is named, or if a key is set, which takes precedence. */
+    private AwsRole role() throws ConfigException {
+        try {
+            AwsRole role = text("role").isEmpty() ? null : AwsRole.parse(text("role"));
+            return text("access_key").isEmpty() && text("secret_key").isEmpty() ? role : null;
+        } catch (IllegalArgumentException e) {
+            throw invalid("role", e.getMessage());
+        }
     }
 
     private URI endpoint() throws ConfigException {

@@ -1,5 +1,6 @@
 package io.penstock.server.config;
 
+import io.penstock.awsrole.AwsRole;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -33,6 +34,7 @@ public record ArchiveSettings(Place place, Duration grace, List<String> adopt) {
      * @param endpoint without a trailing slash
      * @param prefix empty, or ends with a slash
      * @param sessionToken empty for none
+     * @param role null if the keys are set
      * @param authorities empty for those of the Java runtime
      */
     public record Bucket(
@@ -43,6 +45,7 @@ public record ArchiveSettings(Place place, Duration grace, List<String> adopt) {
             String accessKey,
             String secretKey,
             String sessionToken,
+            AwsRole role,
             List<X509Certificate> authorities)
             implements Place {
         @Override

@@ -51,7 +51,7 @@ class S3ObjectsTest {
 
     private ArchiveSettings.Bucket bucket(String accessKey) {
         URI endpoint = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-        return new ArchiveSettings.Bucket(endpoint, "b", "p/", "eu", accessKey, "hush", "", List.of());
+        return new ArchiveSettings.Bucket(endpoint, "b", "p/", "eu", accessKey, "hush", "", null, List.of());
     }
 
     private void serve(HttpExchange exchange) throws IOException {

@@ -3,6 +3,7 @@ package io.penstock.server.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.penstock.awsrole.AwsRole;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +36,18 @@ class ArchiveReaderTest {
         for (String prefix : List.of("x/eu-1", "/x/eu-1/")) {
             assertThat(read(BUCKET + ", prefix: '" + prefix + "'")).hasToString("http://127.0.0.1:1/b/x/eu-1/");
         }
+    }
+
+    @Test
+    void usesARoleOnlyIfItIsNamedAndNoKeyIsSet() throws Exception {
+        String keyless = "endpoint: 'http://127.0.0.1:1', bucket: b";
+        assertThat(((ArchiveSettings.Bucket) read(keyless + ", role: ' Instance'")).role())
+                .isEqualTo(AwsRole.INSTANCE);
+        assertThat(((ArchiveSettings.Bucket) read(BUCKET + ", role: instance")).role())
+                .isNull();
+        refuses(keyless, "archive has no access_key");
+        refuses(keyless + ", role: instance, secret_key: hush", "archive has no access_key");
+        refuses(keyless + ", role: 'arn:aws:iam::1:role/a'", "role must be \"environment\" or \"instance\"");
     }
 
     @Test

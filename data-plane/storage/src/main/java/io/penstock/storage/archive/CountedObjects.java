@@ -47,6 +47,11 @@ public final class CountedObjects implements ObjectStore {
         return running.sum();
     }
 
+    @Override
+    public long keptVersions() {
+        return store.keptVersions();
+    }
+
     private <T> T count(Operation operation, Request<T> request) throws IOException {
         running.increment();
         try {

@@ -31,4 +31,9 @@ public interface ObjectStore {
 
     /** Deleting a missing object succeeds. */
     void delete(String name) throws IOException;
+
+    /** How many deletions have only hidden their object, because the store keeps its old versions. */
+    default long keptVersions() {
+        return 0;
+    }
 }

@@ -3,7 +3,6 @@ package io.penstock.admin.backup;
 import io.penstock.admin.backup.archive.Backup;
 import io.penstock.admin.backup.archive.Catalog;
 import io.penstock.admin.backup.archive.Manifest;
-import io.penstock.admin.backup.archive.Retention;
 import io.penstock.admin.backup.database.Database;
 import io.penstock.admin.backup.database.DatabaseBackup;
 import io.penstock.admin.backup.database.PostgresTools;
@@ -143,10 +142,7 @@ final class BackupRun {
     /** A store that forbids deletion does not fail the backup. */
     private void prune(Catalog catalog, String operator, int keep) {
         try {
-            for (String id : Retention.expired(catalog.list(), operator, keep)) {
-                catalog.delete(id);
-                progress.say("Deleted backup " + id);
-            }
+            catalog.prune(operator, keep, progress::say, progress::warn);
         } catch (IOException e) {
             progress.warn("old backups cannot be deleted: " + AdminException.reason(e));
         }

@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.regex.Pattern;
 
@@ -128,6 +129,22 @@ public final class Catalog {
     public void delete(String id) throws IOException {
         store.delete(id, Backup.MANIFEST);
         store.deleteGroup(id, HEADER);
+    }
+
+    /** Deletes the backups that {@link Retention} lets go. One that the store refuses to delete holds up no other. */
+    public void prune(String operator, int keep, Consumer<String> say, Consumer<String> warn) throws IOException {
+        for (String id : Retention.expired(list(), operator, keep)) {
+            try {
+                delete(id);
+                say.accept("Deleted backup " + id);
+            } catch (IOException e) {
+                warn.accept("backup " + id + " cannot be deleted, and stays: " + AdminException.reason(e));
+            }
+        }
+        if (store.keepsVersions()) {
+            warn.accept(store + " keeps deleted backups as old versions; allow s3:ListBucketVersions and"
+                    + " s3:DeleteObjectVersion, or let a lifecycle rule expire noncurrent versions");
+        }
     }
 
     private List<String> ids() throws IOException {

@@ -3,31 +3,40 @@ package io.penstock.admin.backup.store;
 import io.penstock.admin.support.AdminException;
 import io.penstock.admin.support.Settings;
 import io.penstock.admin.support.Trust;
+import io.penstock.awsrole.AwsRole;
+import io.penstock.awsrole.RoleKeys;
 import io.penstock.support.tls.OutgoingTls;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import javax.net.ssl.TrustManager;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
+import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
 import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
+import software.amazon.awssdk.services.s3.model.ListObjectVersionsResponse;
 import software.amazon.awssdk.services.s3.model.MultipartUpload;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
+import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** A prefix in a bucket. Region and credentials come only from the settings, never from the SDK's defaults. */
@@ -37,6 +46,9 @@ final class S3Store implements Store {
     private final S3Client s3;
     private final String bucket;
     private final String prefix;
+    private volatile boolean keepsVersions;
+
+    private record Version(String key, String id) {}
 
     /** @param location {@code BUCKET} or {@code BUCKET/PREFIX} */
     S3Store(String location, Settings settings) {
@@ -61,7 +73,7 @@ final class S3Store implements Store {
         S3ClientBuilder builder = S3Client.builder()
                 .httpClientBuilder(http)
                 .region(Region.of(settings.required("s3.region")))
-                .credentialsProvider(StaticCredentialsProvider.create(credentials(settings)))
+                .credentialsProvider(credentials(settings))
                 .defaultsMode(DefaultsMode.STANDARD)
                 .overrideConfiguration(
                         own -> own.defaultProfileFile(ProfileFile.aggregator().build()))
@@ -77,7 +89,34 @@ final class S3Store implements Store {
         return builder.build();
     }
 
-    private static AwsCredentials credentials(Settings settings) {
+    /** Keys take precedence over a role. */
+    private static AwsCredentialsProvider credentials(Settings settings) {
+        if (settings.optional("s3.access-key").isPresent()
+                || settings.optional("s3.secret-key").isPresent()) {
+            return StaticCredentialsProvider.create(fixedKeys(settings));
+        }
+        RoleKeys keys = new RoleKeys(role(settings), settings.required("s3.region"));
+        return () -> {
+            try {
+                return keys.current();
+            } catch (IOException e) {
+                throw SdkClientException.create(e.getMessage());
+            }
+        };
+    }
+
+    private static AwsRole role(Settings settings) {
+        String role = settings.optional("s3.role")
+                .orElseThrow(() -> new AdminException(
+                        Settings.missing("s3.access-key").getMessage() + " To use a cloud role instead, set s3.role."));
+        try {
+            return AwsRole.parse(role);
+        } catch (IllegalArgumentException e) {
+            throw new AdminException("s3.role " + e.getMessage() + ", not \"" + role + "\"", e);
+        }
+    }
+
+    private static AwsCredentials fixedKeys(Settings settings) {
         String id = settings.required("s3.access-key");
         String secret = settings.required("s3.secret-key");
         return settings.optional("s3.session-token")
@@ -135,11 +174,66 @@ final class S3Store implements Store {
 
     @Override
     public void delete(String group, String name) throws IOException {
+        String key = key(group, name);
         try {
-            s3.deleteObject(request -> request.bucket(bucket).key(key(group, name)));
+            if (!deleteVersions(key, key::equals)) {
+                deleteCurrent(key);
+            }
         } catch (SdkException e) {
             throw failure(e);
         }
+    }
+
+    /** In a versioned bucket this request only adds a delete marker. */
+    private void deleteCurrent(String key) {
+        Boolean marker =
+                s3.deleteObject(request -> request.bucket(bucket).key(key)).deleteMarker();
+        if (Boolean.TRUE.equals(marker) && !keepsVersions && !deleteVersions(key, key::equals)) {
+            keepsVersions = true;
+        }
+    }
+
+    /**
+     * Deletes the versions of the wanted keys that begin with {@code start}. A locked version fails the call, and its
+     * object stays visible.
+     *
+     * @return false if the bucket has no versions of them, or does not list them
+     */
+    private boolean deleteVersions(String start, Predicate<String> wanted) {
+        List<Version> versions = new ArrayList<>();
+        List<Version> markers = new ArrayList<>();
+        try {
+            for (ListObjectVersionsResponse page : s3.listObjectVersionsPaginator(
+                    request -> request.bucket(bucket).prefix(start))) {
+                page.versions().forEach(each -> versions.add(new Version(each.key(), each.versionId())));
+                page.deleteMarkers().forEach(each -> markers.add(new Version(each.key(), each.versionId())));
+            }
+        } catch (S3Exception e) {
+            if (e.statusCode() >= HttpURLConnection.HTTP_INTERNAL_ERROR
+                    && e.statusCode() != HttpURLConnection.HTTP_NOT_IMPLEMENTED) {
+                throw e;
+            }
+            return false;
+        }
+        versions.removeIf(each -> !wanted.test(each.key()));
+        markers.removeIf(each -> !wanted.test(each.key()));
+        // Without versioning every id is "null", and deleting by id would need a further permission.
+        if (markers.isEmpty() && versions.stream().allMatch(each -> each.id() == null || "null".equals(each.id()))) {
+            return false;
+        }
+        // Oldest first and markers last, so that no earlier content comes back.
+        versions.reversed().forEach(this::deleteVersion);
+        markers.forEach(this::deleteVersion);
+        return true;
+    }
+
+    private void deleteVersion(Version version) {
+        s3.deleteObject(request -> request.bucket(bucket).key(version.key()).versionId(version.id()));
+    }
+
+    @Override
+    public boolean keepsVersions() {
+        return keepsVersions;
     }
 
     @Override
@@ -152,12 +246,13 @@ final class S3Store implements Store {
                 s3.abortMultipartUpload(
                         request -> request.bucket(bucket).key(upload.key()).uploadId(upload.uploadId()));
             }
+            Predicate<String> wanted = key -> !key.equals(start + last);
+            deleteVersions(start, wanted);
             for (S3Object object : s3.listObjectsV2Paginator(
                             request -> request.bucket(bucket).prefix(start))
                     .contents()) {
-                String name = object.key().substring(start.length());
-                if (!name.equals(last)) {
-                    delete(group, name);
+                if (wanted.test(object.key())) {
+                    deleteCurrent(object.key());
                 }
             }
         } catch (SdkException e) {

@@ -36,6 +36,11 @@ public interface Store extends AutoCloseable {
     /** Removes a group's objects and unfinished writes, with the object {@code last} at the end. */
     void deleteGroup(String group, String last) throws IOException;
 
+    /** Whether a deletion has only hidden its object, because the store keeps old versions and does not list them. */
+    default boolean keepsVersions() {
+        return false;
+    }
+
     @Override
     default void close() {}
 

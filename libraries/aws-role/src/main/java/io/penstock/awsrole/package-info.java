@@ -1,0 +1,2 @@
+/** Short-lived S3 keys from the AWS SDK's providers, for the archive and for backups. */
+package io.penstock.awsrole;
