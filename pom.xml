@@ -96,6 +96,7 @@
     <plexus-errorprone.version>2.15.0</plexus-errorprone.version>
     <spotless-plugin.version>3.11.0</spotless-plugin.version>
     <surefire-plugin.version>3.6.1</surefire-plugin.version>
+    <versions-plugin.version>2.23.0</versions-plugin.version>
 
     <!-- Tags that `mvn test` leaves out; `./penstock test SUITE` runs them. -->
     <test.excluded.tags>wire,faults,bench,e2e,regions,deploy,connectors</test.excluded.tags>
@@ -255,6 +256,15 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
           <version>${jar-plugin.version}</version>
+        </plugin>
+        <!-- For `./penstock outdated`. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>versions-maven-plugin</artifactId>
+          <version>${versions-plugin.version}</version>
+          <configuration>
+            <ignoredVersions>(?i).*[-.](alpha|beta|rc|cr|m|ea|preview|dev)[-.]?\d*</ignoredVersions>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
