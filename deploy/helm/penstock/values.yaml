@@ -112,6 +112,8 @@ broker:
   # Only `helm upgrade` refuses fewer replicas without it. `helm template` and Argo CD do not.
   allowFewerReplicas: false
   clusterName: penstock
+  # For the nodes' ServiceAccount FULLNAME-broker, such as eks.amazonaws.com/role-arn.
+  serviceAccountAnnotations: {}
   zones:
     # Spreads the nodes over at least three zones, and a stream's replicas over different ones.
     required: true
@@ -140,7 +142,8 @@ broker:
     previousKey: false
     # An S3 bucket for archived streams, used with the Secret's keys archive-access-key and archive-secret-key.
     # usesCa is true if the endpoint's certificate is from tls.ca, not from a public authority.
-    archive: {endpoint: "", region: "", bucket: "", prefix: "", usesCa: false}
+    # A role replaces the keys: environment (IRSA or EKS Pod Identity) or instance (the Node's own role).
+    archive: {endpoint: "", region: "", bucket: "", prefix: "", role: "", usesCa: false}
     extraConfig: ""
   lameDuck: {graceSeconds: 10, durationSeconds: 30}
   # How long a rolling update waits after a node is back, so that it catches up before the next one stops.
@@ -212,10 +215,12 @@ backup:
   # Either s3://bucket/prefix, or the name of a PersistentVolumeClaim.
   location: ""
   claim: ""
-  s3: {endpoint: "", region: ""}
+  # A role replaces the Secret's keys s3-access-key and s3-secret-key: environment or instance, as for the archive.
+  s3: {endpoint: "", region: "", role: ""}
   databaseUser: penstock_backup
   # Whether Keycloak's database is on the same server and belongs in the backup.
   keycloak: true
+  # An existing ServiceAccount. Its role is used if the Secret has no S3 keys.
   serviceAccountName: ""
   # Only for `helm template`: renders the Job that restores the backup of this id, or `latest`, as the database's administrator.
   restore: {name: "", databaseUser: postgres}

@@ -57,8 +57,18 @@ const TRIAL = {
   ...{ accountService: { replicas: 1 }, controlPlane: { replicas: 1 } },
   ...{ billing: { enabled: false }, websocket: { enabled: false } },
 };
+const NOT_PUBLIC = [
+  ...['0.0.0.0/8', '10.0.0.0/8', '100.64.0.0/10', '127.0.0.0/8', '168.63.129.16/32', '169.254.0.0/16'],
+  ...['172.16.0.0/12', '192.168.0.0/16', '198.18.0.0/15', '224.0.0.0/3'],
+];
 
 test.describe.configure({ mode: 'serial' });
+
+function range(network: string): { network: string; first: number; size: number } {
+  const [address = '', bits] = network.split('/');
+  const first = address.split('.').reduce((sum, part) => sum * 256 + Number(part), 0);
+  return { network, first, size: 2 ** (32 - Number(bits)) };
+}
 
 function definition(group: string, kind: string): object {
   const plural = `${kind.toLowerCase()}s`;
@@ -187,12 +197,52 @@ test('connector workers are off by default, and reach only what they need once t
 
   const policy = items.find((item) => item.kind === 'NetworkPolicy' && component(item) === 'connectors');
   const peers = policy?.spec.egress?.flatMap((rule) => rule.to ?? []) ?? [];
-  expect(
-    peers.map((peer) => peer.ipBlock?.cidr ?? peer.podSelector?.matchLabels['app.kubernetes.io/component']),
-  ).toEqual(['account-service', 'broker', 'control-plane', '0.0.0.0/0', '2000::/3', '10.8.0.0/24']);
-  expect(peers.flatMap((peer) => peer.ipBlock?.except ?? [])).toEqual(
-    expect.arrayContaining(['10.0.0.0/8', '169.254.0.0/16', '172.16.0.0/12', '192.168.0.0/16']),
+  expect(peers.flatMap((peer) => peer.podSelector?.matchLabels['app.kubernetes.io/component'] ?? [])).toEqual([
+    'account-service',
+    'broker',
+    'control-plane',
+  ]);
+  // AWS's agent would turn an exception into a denial of the cluster's DNS address.
+  expect(peers.flatMap((peer) => peer.ipBlock?.except ?? [])).toEqual([]);
+  const networks = peers.flatMap((peer) => peer.ipBlock?.cidr ?? []);
+  expect(networks.splice(-2)).toEqual(['2000::/3', '10.8.0.0/24']);
+  let next = 0;
+  for (const { first, size, network } of [...networks, ...NOT_PUBLIC].map(range).sort((a, b) => a.first - b.first)) {
+    expect(first, `a gap or an overlap before ${network}`).toBe(next);
+    next += size;
+  }
+  expect(next).toBe(2 ** 32);
+});
+
+test('a role replaces the keys of the archive and of the backup', async () => {
+  const render = async (file: string, values: object) => {
+    const args = ['template', 'other', CHART, '--kube-version=1.34.0', `--show-only=templates/${file}.yaml`];
+    const { ok, output } = await helm(args, EXAMPLE, values);
+    expect(ok, output).toBe(true);
+    return output;
+  };
+  const archive = { endpoint: 'https://s3.example.com', bucket: 'archive' };
+  const keys = { broker: { jetstream: { archive } } };
+  const role = {
+    broker: {
+      serviceAccountAnnotations: { 'eks.amazonaws.com/role-arn': 'archiver' },
+      jetstream: { archive: { ...archive, role: 'environment' } },
+    },
+  };
+  // A node of the previous release would refuse the setting.
+  expect(await render('broker/configmap', keys)).not.toContain('role:');
+  expect(await render('broker/statefulset', keys)).toContain('archive-access-key');
+  expect(await render('broker/configmap', role)).toMatch(/role: "environment"\s+}/);
+  expect(await render('broker/statefulset', role)).not.toContain('archive-access-key');
+  expect(await render('broker/rbac', role)).toContain('eks.amazonaws.com/role-arn: archiver');
+
+  expect(await render('jobs/backup', {})).not.toContain('S3_ROLE');
+  expect(await render('jobs/backup', { backup: { serviceAccountName: 'backups' } })).toMatch(
+    /S3_ROLE\s+value: environment.*s3-access-key/s,
   );
+  const instance = await render('jobs/backup', { backup: { s3: { role: 'instance' } } });
+  expect(instance).toMatch(/S3_ROLE\s+value: instance/);
+  expect(instance).not.toContain('s3-access-key');
 });
 
 test('wrong values are refused by name', async () => {
@@ -216,6 +266,7 @@ test('wrong values are refused by name', async () => {
     [{ leafnodes: { enabled: true } }, /leafnodes.host is required/],
     [{ mqtt: { host: '' } }, /mqtt.host is required/],
     [{ keys: { wrapping: 'transit' } }, /needs keys.transit.url/],
+    [{ backup: { s3: { role: 'arn:aws:iam::1:role/backups' } } }, /\/backup\/s3\/role/],
     [{ backup: { claim: 'backups' } }, /exactly one of backup.location and backup.claim/],
     [{ networkPolicy: { metricsFrom: [] } }, /needs Prometheus in networkPolicy.metricsFrom/],
   ];
@@ -320,17 +371,42 @@ test('a larger volume is refused before anything changes, and taken after the do
   expect(await uids()).toEqual(before);
 });
 
-test('nodes are added without restarting the others, and are not taken away by accident', async () => {
-  const current = { images: { tag: 'next' }, broker: { storage: { size: '300Gi' } } };
-  const before = (await pods('broker')).map((pod) => pod.metadata.uid);
-  await mustUpgrade(current, { broker: { replicas: 6 } });
-  await pretendUntil((all) => all.filter((pod) => component(pod) === 'broker' && isReady(pod)).length === 6);
-  kubectl(['rollout', 'status', 'statefulset/penstock-broker', '--timeout=2m']);
-  expect(await zonesOf('broker')).toEqual([...ZONES, ...ZONES].sort());
-  expect((await pods('broker')).map((pod) => pod.metadata.uid).slice(0, 3)).toEqual(before);
+const GROWN = { images: { tag: 'next' }, broker: { storage: { size: '300Gi' } } };
 
-  expect((await upgrade(current)).output).toContain('broker.replicas would fall from 6');
-  await mustUpgrade(current, { broker: { allowFewerReplicas: true } });
+/** Waits until the StatefulSet has this many ready pods, all of its newest revision. */
+async function rollOut(replicas: number): Promise<void> {
+  const query = 'jsonpath={.status.readyReplicas} {.status.updatedReplicas} {.status.currentReplicas}';
+  const done = `${replicas} ${replicas} ${replicas}`;
+  await pretendUntil(() => kubectl(['get', 'statefulset', 'penstock-broker', '-o', query]) === done);
+}
+
+test('added nodes are spread evenly, and restart the others only when the share of a zone grows', async () => {
+  await mustUpgrade(GROWN, { broker: { replicas: 4 } });
+  await rollOut(4);
+  const before = (await pods('broker')).map((pod) => pod.metadata.uid);
+  await mustUpgrade(GROWN, { broker: { replicas: 6 } });
+  await rollOut(6);
+  expect(await zonesOf('broker')).toEqual([...ZONES, ...ZONES].sort());
+  expect((await pods('broker')).map((pod) => pod.metadata.uid).slice(0, 4)).toEqual(before);
+});
+
+test('with six nodes, a pod is replaced while another zone is down', async () => {
+  const [, healthy, lost] = ZONES;
+  const taint = 'example.com/lost:NoSchedule';
+  const brokersIn = async (zone?: string) => (await pods('broker')).filter((pod) => zoneOf(pod) === zone);
+  kubectl(['taint', 'node', `node-${lost}`, taint]);
+  for (const pod of await brokersIn(lost)) await forget(pod);
+  for (const pod of (await brokersIn(healthy)).slice(1)) await forget(pod);
+
+  await expect.poll(async () => (await brokersIn(healthy)).length).toBe(2);
+  expect(await brokersIn(lost)).toEqual([]);
+  kubectl(['taint', 'node', `node-${lost}`, `${taint}-`]);
+  await rollOut(6);
+});
+
+test('nodes are not taken away by accident', async () => {
+  expect((await upgrade(GROWN)).output).toContain('broker.replicas would fall from 6');
+  await mustUpgrade(GROWN, { broker: { allowFewerReplicas: true } });
 });
 
 test('uninstalling keeps the volumes', async () => {

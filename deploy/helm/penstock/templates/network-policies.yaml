@@ -17,9 +17,8 @@
 {{- $egress := get $policy.egress (include "penstock.key" (list $ $component)) }}
 {{- if eq $component "connectors" }}
 {{- /* A second barrier behind the worker's own check of tenants' addresses. */}}
-{{- $private := list "0.0.0.0/8" "10.0.0.0/8" "100.64.0.0/10" "127.0.0.0/8" "168.63.129.16/32" "169.254.0.0/16" "172.16.0.0/12" "192.168.0.0/16" "198.18.0.0/15" "224.0.0.0/3" }}
-{{- $peers := list (dict "ipBlock" (dict "cidr" "0.0.0.0/0" "except" $private)) (dict "ipBlock" (dict "cidr" "2000::/3")) }}
-{{- range $.Values.connectors.allowedNetworks }}
+{{- $peers := list }}
+{{- range concat (regexSplit "\\s+" (include "penstock.publicNetworks" $) -1) ($.Values.connectors.allowedNetworks | default list) }}
 {{- $peers = append $peers (dict "ipBlock" (dict "cidr" .)) }}
 {{- end }}
 {{- $egress = append ($egress | default list) (dict "to" $peers) }}

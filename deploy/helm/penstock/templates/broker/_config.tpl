@@ -84,11 +84,15 @@ jetstream {
   {{- end }}
   {{- if ($broker.jetstream.archive).bucket }}
   archive {
-    {{- range $key, $value := omit $broker.jetstream.archive "usesCa" }}
+    {{- range $key, $value := omit $broker.jetstream.archive "usesCa" "role" }}
     {{ $key }}: {{ $value | quote }}
     {{- end }}
+    {{- with $broker.jetstream.archive.role }}
+    role: {{ . | quote }}
+    {{- else }}
     access_key: $ARCHIVE_ACCESS_KEY
     secret_key: $ARCHIVE_SECRET_KEY
+    {{- end }}
     {{- if $broker.jetstream.archive.usesCa }}
     ca_file: "{{ include "penstock.caFile" . }}"
     {{- end }}
@@ -154,7 +158,7 @@ volumeMounts:
 {{- if gt (int $broker.replicas) 1 }}{{ $_ := set $secrets "CLUSTER_PASSWORD" "cluster-password" }}{{ end }}
 {{- if $broker.jetstream.encrypted }}{{ $_ := set $secrets "STORE_KEY" "store-key" }}{{ end }}
 {{- if $broker.jetstream.previousKey }}{{ $_ := set $secrets "STORE_KEY_PREVIOUS" "store-key-previous" }}{{ end }}
-{{- if ($broker.jetstream.archive).bucket }}
+{{- if and ($broker.jetstream.archive).bucket (not ($broker.jetstream.archive).role) }}
 {{- $_ := merge $secrets (dict "ARCHIVE_ACCESS_KEY" "archive-access-key" "ARCHIVE_SECRET_KEY" "archive-secret-key") }}
 {{- end }}
 # The node parses a variable as configuration, so each is put in quotes.

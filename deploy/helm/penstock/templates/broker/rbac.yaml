@@ -3,6 +3,10 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   {{- include "penstock.metadata" $broker | nindent 2 }}
+  {{- with .Values.broker.serviceAccountAnnotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 automountServiceAccountToken: false
 {{- if and .Values.broker.zones.required .Values.broker.zones.readNode }}
 {{- $name := printf "%s:%s" .Release.Namespace (include "penstock.name" $broker) }}

@@ -28,10 +28,17 @@ spec:
       terminationGracePeriodSeconds: {{ add $broker.lameDuck.graceSeconds $broker.lameDuck.durationSeconds 60 }}
       topologySpreadConstraints:
         {{- if $broker.zones.required }}
+        # A lost zone counts no pods. The skew lets each other zone keep its share, so that its pods can be replaced.
         - topologyKey: {{ $broker.zones.label }}
-          maxSkew: 1
+          maxSkew: {{ div (add $broker.replicas 2) 3 }}
           minDomains: 3
           whenUnsatisfiable: DoNotSchedule
+          labelSelector:
+            matchLabels:
+              {{- include "penstock.selector" $self | nindent 14 }}
+        - topologyKey: {{ $broker.zones.label }}
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
               {{- include "penstock.selector" $self | nindent 14 }}

@@ -11,6 +11,7 @@
   "PENSTOCK_ADMIN_BACKUP_KEEP" (int $backup.keep)
   "PENSTOCK_ADMIN_S3_ENDPOINT" $backup.s3.endpoint
   "PENSTOCK_ADMIN_S3_REGION" $backup.s3.region
+  "PENSTOCK_ADMIN_S3_ROLE" ($backup.s3.role | default (ternary "" "environment" (empty $backup.serviceAccountName)))
   "PENSTOCK_ADMIN_DATABASE_USER" (index . 2) -}}
 {{- range $key, $wanted := dict "accountService" true "controlPlane" true "billing" $.Values.billing.enabled "keycloak" $backup.keycloak -}}
 {{- $url := printf "postgresql://%s:%d/%s?sslmode=%s" $database.host (int $database.port) (get $database.names $key) $database.sslMode -}}
@@ -19,9 +20,10 @@
 {{- $secrets := dict
   "PENSTOCK_ADMIN_OPERATOR_SECRET" "operator"
   "PENSTOCK_ADMIN_BACKUP_KEY" "backup-key"
-  "PENSTOCK_ADMIN_DATABASE_PASSWORD" (last .)
-  "PENSTOCK_ADMIN_S3_ACCESS_KEY" "s3-access-key?"
-  "PENSTOCK_ADMIN_S3_SECRET_KEY" "s3-secret-key?" -}}
+  "PENSTOCK_ADMIN_DATABASE_PASSWORD" (last .) -}}
+{{- if not $backup.s3.role -}}
+{{- $_ := merge $secrets (dict "PENSTOCK_ADMIN_S3_ACCESS_KEY" "s3-access-key?" "PENSTOCK_ADMIN_S3_SECRET_KEY" "s3-secret-key?") -}}
+{{- end -}}
 metadata:
   {{- include "penstock.podMetadata" $self | nindent 2 }}
 spec:
