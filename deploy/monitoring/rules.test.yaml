@@ -357,6 +357,21 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: penstock-billing}
             exp_annotations: {summary: "Prometheus has no target for penstock-billing.", runbook: "docs/operations/runbooks.md#not-scraped"}
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="penstock-broker",instance="n1"}', values: 1x60}
+      - {series: 'up{job="penstock-control-plane",instance="a"}', values: 1x60}
+      - {series: 'up{job="penstock-account-service",instance="a"}', values: 1x60}
+      - {series: 'up{job="penstock-connectors",instance="w1"}', values: _x40 1x20}
+      - {series: 'penstock_connectors_enabled{job="penstock-control-plane",instance="a"}', values: 0x20 1x40}
+    alert_rule_test:
+      - {alertname: PenstockNotScraped, eval_time: 20m, exp_alerts: []}
+      - alertname: PenstockNotScraped
+        eval_time: 35m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-connectors}
+            exp_annotations: {summary: "Prometheus has no target for penstock-connectors.", runbook: "docs/operations/runbooks.md#not-scraped"}
+      - {alertname: PenstockNotScraped, eval_time: 45m, exp_alerts: []}
 
   - interval: 1m
     input_series:
@@ -850,6 +865,18 @@ tests:
           - exp_labels: {severity: critical, instance: n2}
             exp_annotations: {summary: "Node n2 refuses its archive or misses objects in it.", runbook: "docs/operations/runbooks.md#archive"}
       - {alertname: PenstockArchiveIncomplete, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_archive_kept_versions_total{instance="n1"}', values: 0+1x10 10x70}
+      - {series: 'penstock_archive_kept_versions_total{instance="n2"}', values: 0x80}
+    alert_rule_test:
+      - alertname: PenstockArchiveKeepsVersions
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: n1}
+            exp_annotations: {summary: "The bucket keeps what node n1 deletes or erases as old versions.", runbook: "docs/operations/runbooks.md#archive"}
+      - {alertname: PenstockArchiveKeepsVersions, eval_time: 80m, exp_alerts: []}
 
   - interval: 1m
     input_series:

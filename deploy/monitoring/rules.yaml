@@ -153,6 +153,7 @@ groups:
           or absent(up{job="penstock-control-plane"})
           or absent(up{job="penstock-account-service"})
           or (absent(up{job="penstock-billing"}) and on () penstock_queue_items{queue="billing_directory"})
+          or (absent(up{job="penstock-connectors"}) and on () penstock_connectors_enabled == 1)
         for: 10m
         labels: {severity: critical}
         annotations:
@@ -392,6 +393,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Node {{ $labels.instance }} has left an erased message in the archive for over an hour."
+          runbook: docs/operations/runbooks.md#archive
+      - alert: PenstockArchiveKeepsVersions
+        expr: increase(penstock_archive_kept_versions_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "The bucket keeps what node {{ $labels.instance }} deletes or erases as old versions."
           runbook: docs/operations/runbooks.md#archive
 
   - name: penstock-connectors
