@@ -2,12 +2,9 @@ package io.penstock.connectors.webhook;
 
 import io.penstock.connectorapi.Cause;
 import io.penstock.connectors.spi.ConnectorException;
+import io.penstock.egress.RetryAfter;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.ZonedDateTime;
-import java.time.format.DateTimeFormatter;
-import java.time.format.DateTimeParseException;
-import java.util.Objects;
 
 /**
  * An endpoint's answer to a POST. Its body is never kept, so a tenant cannot read pages through a connector.
@@ -15,8 +12,6 @@ import java.util.Objects;
  * @param retryAfter the value of that header, or null
  */
 record Answer(int status, String retryAfter) {
-    static final Duration MAX_RETRY_AFTER = Duration.ofHours(1);
-
     boolean isSuccess() {
         return status / 100 == 2;
     }
@@ -51,16 +46,6 @@ record Answer(int status, String retryAfter) {
 
     /** The pause that {@code Retry-After} asks for, in seconds or as a date. Zero if it is absent or malformed. */
     Duration pause(Instant now) {
-        String text = Objects.toString(retryAfter, "0").strip();
-        try {
-            long seconds = text.matches("\\d{1,18}")
-                    ? Long.parseLong(text)
-                    : ZonedDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME)
-                                    .toEpochSecond()
-                            - now.getEpochSecond();
-            return Duration.ofSeconds(Math.clamp(seconds, 0, MAX_RETRY_AFTER.toSeconds()));
-        } catch (DateTimeParseException malformed) {
-            return Duration.ZERO;
-        }
+        return RetryAfter.pause(retryAfter, now);
     }
 }
