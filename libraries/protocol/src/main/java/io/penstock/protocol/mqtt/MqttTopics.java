@@ -2,18 +2,40 @@ package io.penstock.protocol.mqtt;
 
 import io.penstock.protocol.Subjects;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
 
 /**
  * Maps topics to subjects as nats-server does: a level becomes a token, an empty level {@code /} and a dot {@code //}.
- * Topics are ordinary text. Subjects are strings of wire bytes; see {@link Subjects#toUtf8}.
+ * A byte that a subject cannot hold becomes an escape such as {@code /%20}: a space, a control character, or a level
+ * {@code *} or {@code >}. No other topic puts a single slash into a longer token, so the mapping is reversible.
+ *
+ * <p>Topics are ordinary text. Subjects are strings of wire bytes; see {@link Subjects#toUtf8}.
  */
 public final class MqttTopics {
     public static final int MAX_TOPIC_BYTES = 1024;
 
+    /** Spaces and control characters in a topic. Their escapes must leave a subject short enough for a leaf link. */
+    public static final int MAX_BLANKS = 128;
+
     /** A NATS client puts this before a subject to publish on it at QoS 1. */
     public static final String SEND_PREFIX = "$MQTT.send.";
 
+    private static final String ESCAPE = "/%";
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
     private MqttTopics() {}
+
+    /** Whether a valid topic or filter has a character that becomes an escape. Release 0.3 refuses those. */
+    public static boolean needsEscapes(String topic) {
+        return topic.chars().anyMatch(MqttTopics::isBlank)
+                || Arrays.stream(topic.split("/", -1)).anyMatch(MqttTopics::isSubjectWildcard);
+    }
+
+    /** The queue group of a whole {@code $share/} filter, in wire bytes. No valid filter has text after a {@code #}. */
+    public static String toQueueGroup(String sharedFilter) {
+        return escapeBlanks(Subjects.fromUtf8(sharedFilter), "#");
+    }
 
     /** @throws InvalidTopicException if the topic has wildcards or maps to no subject */
     public static String toSubject(String topic) {
@@ -86,12 +108,54 @@ public final class MqttTopics {
             } else if (i < end && subject[i] == '/') {
                 out[written++] = '.';
                 i++;
+            } else if (isEscape(subject, i, end, tokenStart)) {
+                out[written++] = (byte) escaped(subject, i);
+                i += 3;
             } else if (!tokenStart || (i < end && subject[i] != '.')) {
                 out[written++] = '/';
             }
             tokenStart = b == '.';
         }
         return written;
+    }
+
+    /** Accepts only the escapes that {@link #toSubject} writes. {@code at} is the position after the slash. */
+    private static boolean isEscape(byte[] subject, int at, int end, boolean tokenStart) {
+        if (at + 3 > end || subject[at] != '%' || !isHexDigit(subject[at + 1]) || !isHexDigit(subject[at + 2])) {
+            return false;
+        }
+        int value = escaped(subject, at);
+        boolean wholeToken = tokenStart && (at + 3 == end || subject[at + 3] == '.');
+        return (value != 0 && isBlank(value)) || (wholeToken && (value == '*' || value == '>'));
+    }
+
+    private static boolean isHexDigit(byte b) {
+        return (b >= '0' && b <= '9') || (b >= 'A' && b <= 'F');
+    }
+
+    private static int escaped(byte[] subject, int at) {
+        return HexFormat.fromHexDigit(subject[at + 1]) << 4 | HexFormat.fromHexDigit(subject[at + 2]);
+    }
+
+    private static boolean isBlank(int c) {
+        return c <= ' ' || c == 0x7F;
+    }
+
+    private static boolean isSubjectWildcard(String level) {
+        return level.equals("*") || level.equals(">");
+    }
+
+    private static String escapeBlanks(String bytes, String prefix) {
+        StringBuilder escaped = new StringBuilder(bytes.length());
+        for (int i = 0; i < bytes.length(); i++) {
+            char c = bytes.charAt(i);
+            if (isBlank(c)) {
+                HEX.toHexDigits(escaped.append(prefix), (byte) c);
+            } else {
+                escaped.append(c);
+            }
+        }
+        return escaped.toString();
     }
 
     static String convert(String topic, boolean wildcards) {
@@ -115,20 +179,26 @@ public final class MqttTopics {
         if (bytes.length() > MAX_TOPIC_BYTES) {
             throw new InvalidTopicException("a topic can have at most " + MAX_TOPIC_BYTES + " bytes");
         }
+        if (bytes.indexOf(0) >= 0) {
+            throw new InvalidTopicException("a topic cannot contain the character U+0000");
+        }
+        int blanks = 0;
         for (int i = 0; i < bytes.length(); i++) {
-            if (bytes.charAt(i) <= ' ' || bytes.charAt(i) == 0x7F) {
-                throw new InvalidTopicException("a topic cannot contain white space or control characters");
-            }
+            blanks += isBlank(bytes.charAt(i)) ? 1 : 0;
+        }
+        if (blanks > MAX_BLANKS) {
+            throw new InvalidTopicException(
+                    "a topic can have at most " + MAX_BLANKS + " spaces and control characters");
         }
         return bytes;
     }
 
     private static String token(String level, boolean wildcards, boolean last) {
-        if (level.equals("*") || level.equals(">")) {
-            throw new InvalidTopicException("a topic level cannot be * or >; MQTT's wildcards are + and #");
+        if (isSubjectWildcard(level)) {
+            return ESCAPE + HEX.toHexDigits((byte) level.charAt(0));
         }
         if (level.indexOf('+') < 0 && level.indexOf('#') < 0) {
-            return level.isEmpty() ? "/" : level.replace(".", "//");
+            return level.isEmpty() ? "/" : escapeBlanks(level.replace(".", "//"), ESCAPE);
         }
         if (!wildcards) {
             throw new InvalidTopicException("a topic name cannot contain the wildcards + and #");

@@ -19,9 +19,28 @@ class MqttTopicsTest {
     }
 
     @Test
+    void escapesWhatASubjectCannotHoldAndNothingElse() {
+        Map.of(
+                        "z2m/Living Room", "z2m.Living/%20Room",
+                        "\t/ /\u007F", "/%09./%20./%7F",
+                        "*/>", "/%2A./%3E",
+                        "a*/>>", "a*.>>",
+                        ". .", "///%20//",
+                        "a%20b/.%20/%2A", "a%20b.//%20.%2A")
+                .forEach((topic, subject) -> {
+                    assertThat(MqttTopics.toSubject(topic)).isEqualTo(subject);
+                    assertThat(MqttTopics.toTopic(subject)).isEqualTo(topic);
+                });
+        for (String other : List.of("a/%2F", "a/%23", "a/%00", "a/%2A", "a/%0a", "a/%2")) {
+            assertThat(MqttTopics.toTopic(other)).isEqualTo(other);
+        }
+        assertThat(MqttTopics.toQueueGroup("$share/my group/a b/#")).isEqualTo("$share/my#20group/a#20b/#");
+    }
+
+    @Test
     void everyTopicComesBackFromItsSubjectAndBothConversionsAgree() {
         Random random = new Random(1);
-        String alphabet = "aab//.$é*>+# ";
+        String alphabet = "aab//.$é*>+# \t%20";
         int convertedInPlace = 0;
         for (int i = 0; i < 5000; i++) {
             StringBuilder text = new StringBuilder();
@@ -51,13 +70,15 @@ class MqttTopicsTest {
     @Test
     void namesWhyAFilterIsRefused() {
         assertThat(TopicFilter.parse("é".repeat(512)).patterns()).hasSize(1);
+        assertThat(TopicFilter.parse(" ".repeat(MqttTopics.MAX_BLANKS)).patterns())
+                .hasSize(1);
         Map.of(
                         "",
                         "empty",
-                        "a b",
-                        "white space",
-                        "a/*",
-                        "* or >",
+                        " ".repeat(MqttTopics.MAX_BLANKS + 1),
+                        "128 spaces",
+                        "a\0",
+                        "U+0000",
                         "a+",
                         "whole level",
                         "#/a",
