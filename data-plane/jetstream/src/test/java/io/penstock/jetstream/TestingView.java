@@ -45,6 +45,11 @@ final class TestingView implements Assignments {
     }
 
     @Override
+    public boolean clusterKnowsMqttChanges() {
+        return clusterUpToDate();
+    }
+
+    @Override
     public boolean clusterKnowsParts() {
         return clusterUpToDate();
     }

@@ -31,6 +31,9 @@ public record VersionRange(int lowest, int highest) {
     /** From this version on, nodes compare their stores, recover groups, and name the streams that were deleted. */
     public static final int STORE_CHECKS = 9;
 
+    /** From this version on, nodes know MQTT's records that change subscriptions, and topic filters with escapes. */
+    public static final int MQTT_CHANGES = 10;
+
     /** From this version on, nodes know the stream of MQTT's dead letters and the count of those that did not fit. */
     public static final int MQTT_DEAD_LETTERS = 10;
 

@@ -69,6 +69,11 @@ public interface Assignments {
         return false;
     }
 
+    /** Whether the cluster version is 10 or later, so that MQTT subscriptions can change without losing messages. */
+    default boolean clusterKnowsMqttChanges() {
+        return false;
+    }
+
     /** Whether the cluster version is 8 or later, so that a stream's state can be copied in parts. */
     default boolean clusterKnowsParts() {
         return false;

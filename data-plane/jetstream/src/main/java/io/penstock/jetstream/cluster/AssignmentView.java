@@ -118,6 +118,11 @@ final class AssignmentView implements Assignments {
     }
 
     @Override
+    public boolean clusterKnowsMqttChanges() {
+        return state.clusterVersion() >= VersionRange.MQTT_CHANGES;
+    }
+
+    @Override
     public boolean clusterKnowsParts() {
         return state.clusterVersion() >= VersionRange.STATE_PARTS;
     }
