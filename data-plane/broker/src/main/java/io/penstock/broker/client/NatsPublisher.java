@@ -6,6 +6,7 @@ import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.routing.Claim;
 import io.penstock.broker.routing.Envelope;
+import io.penstock.broker.routing.MqttMarks;
 import io.penstock.broker.routing.SubscriptionEntry;
 import io.penstock.broker.trace.MessageTraces;
 import io.penstock.broker.tracing.Peer;
@@ -44,6 +45,7 @@ final class NatsPublisher implements Consumer<byte[]> {
             message.replySlice().set(input, parsed.replyOffset(), parsed.replyLength());
             int tail = parsed.isTailCanonical() ? parsed.tailOffset() : -1;
             message.content().setParsed(input, parsed.contentOffset(), parsed.headerLength(), size, tail);
+            MqttMarks.clearAll(message.content().headers());
             if (parsed.isPayloadInSource()) {
                 message.content().leaveIn(connection.lane.readBuffer());
             }

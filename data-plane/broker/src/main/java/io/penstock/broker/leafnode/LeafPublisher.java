@@ -10,6 +10,7 @@ import io.penstock.broker.route.RouteParser;
 import io.penstock.broker.routing.AccountLane;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.ManagementSubjects;
+import io.penstock.broker.routing.MqttMarks;
 import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.QueueRelay;
 import io.penstock.broker.routing.Router;
@@ -120,6 +121,7 @@ final class LeafPublisher {
                     && !isReserved(message)
                     && !isRestricted(message)) {
                 if (message.headersLength() > 0 && !account.isSystem()) {
+                    MqttMarks.clearQueued(message.content().headers());
                     ForeignHeaders.confine(message.content(), account.name());
                 }
                 router.route(message);

@@ -10,6 +10,7 @@ final class MqttCopies {
     private static final byte[] SENT = bytes("NATS/1.0\r\n" + MqttHeaders.LOCAL);
     private static final byte[] PUBLISHED = bytes("NATS/1.0\r\n" + MqttHeaders.QOS);
     private static final String QOS = "\r\n" + MqttHeaders.QOS + ":";
+    private static final String REPEATED = "\r\n" + MqttHeaders.REPEATED + ": 1";
 
     private MqttCopies() {}
 
@@ -37,7 +38,7 @@ final class MqttCopies {
         }
         String block = headers.text();
         boolean stored = !message.shownSlice().isEmpty() || has(block, "Nats-Sequence");
-        if (stored || !has(block, MqttHeaders.QUEUED) || has(block, MqttHeaders.REPEATED)) {
+        if (stored || !has(block, MqttHeaders.QUEUED) || block.contains(REPEATED)) {
             return null;
         }
         return bytes(block.replace(QOS + "1", QOS + "0").replace(QOS + "2", QOS + "0"));

@@ -34,6 +34,7 @@ final class MessageProperties {
     private boolean retain;
     private boolean repeated;
     private String queuedMark;
+    private long sequence;
     private String sender;
     private long expiresMillis = -1;
     private long format = -1;
@@ -76,8 +77,9 @@ final class MessageProperties {
         switch (name) {
             case MqttHeaders.QOS -> qos = Math.clamp(number(value), 0, 2);
             case MqttHeaders.RETAIN -> retain = true;
-            case MqttHeaders.REPEATED -> repeated = true;
+            case MqttHeaders.REPEATED -> repeated = value.equals("1");
             case MqttHeaders.QUEUED -> queuedMark = value;
+            case MqttHeaders.SEQUENCE -> sequence = number(value);
             case MqttHeaders.SENDER -> sender = PublishHeaders.unescape(value);
             case MqttHeaders.EXPIRES -> expiresMillis = number(value);
             case MqttHeaders.FORMAT -> format = number(value);
@@ -149,6 +151,11 @@ final class MessageProperties {
 
     boolean isQueuedIn(long queueId, Slice subject) {
         return queuedMark != null && queuedMark.equals(MqttHeaders.queuedMark(queueId, subject.text()));
+    }
+
+    /** The sequence in the queue; not positive if it is not known. */
+    long sequence() {
+        return sequence;
     }
 
     boolean isExpired(long nowMillis) {

@@ -392,6 +392,7 @@ final class Publishes {
         }
         headers = PublishHeaders.with(
                 headers, MqttHeaders.QUEUED, MqttHeaders.queuedMark(client.queueId(), pending.message.subject()));
+        headers = PublishHeaders.with(headers, MqttHeaders.SEQUENCE, Long.toString(pending.queued.sequence()));
         headers = withMessageId(headers, pending.queued);
         return pending.queued.repeated() ? PublishHeaders.with(headers, MqttHeaders.REPEATED, "1") : headers;
     }

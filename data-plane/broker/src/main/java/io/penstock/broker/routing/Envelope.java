@@ -15,7 +15,9 @@ import io.penstock.broker.transport.Slice;
 import io.penstock.broker.transport.SocketConnection;
 import io.penstock.protocol.SubjectHash;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * A message on its way, described by slices of arrays that belong to others. Each router has one for each depth of
@@ -65,6 +67,9 @@ public final class Envelope implements RoutedMessage {
 
     /** The trace that began with this envelope and ends with it, or null. */
     private MessageTrace started;
+
+    /** The receivers that have called {@link #isFirstFor}; null for none. */
+    private Set<Connection> served;
 
     Envelope(Router router) {
         this.router = router;
@@ -173,6 +178,7 @@ public final class Envelope implements RoutedMessage {
     /** Ends its routing. */
     void release() {
         content.release();
+        served = null;
         subjectText = null;
         if (trace != null) {
             MessageTrace ended = started;
@@ -298,6 +304,14 @@ public final class Envelope implements RoutedMessage {
         return content.payloadLength() == 0
                 && content.headers().startsWith(NO_RESPONDERS)
                 && !(source instanceof Origin.Client);
+    }
+
+    /** Returns true once for each receiver, so that one with several matching subscriptions can take a single copy. */
+    public boolean isFirstFor(Connection receiver) {
+        if (served == null) {
+            served = new HashSet<>(2);
+        }
+        return served.add(receiver);
     }
 
     /** Notes that a receiver listens but must not get this message. */

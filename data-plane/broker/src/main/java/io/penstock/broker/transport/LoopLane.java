@@ -230,7 +230,7 @@ public final class LoopLane extends Lane {
     }
 
     /** Moves the transfers that are in the inbox now to their connections. */
-    void takeInbox() {
+    public void takeInbox() {
         long taken = 0;
         Transfer transfer;
         for (int left = inbox.size(); left > 0 && (transfer = inbox.poll()) != null; left--) {
