@@ -52,7 +52,7 @@ class MqttLeaderTest {
 
         Client subscribe(String filter, int qos) {
             session.subscribe(List.of(new TopicSubscription(filter, qos, false, false, 0)), result -> {
-                if (result instanceof Result.Failed<Void> failed) {
+                if (result instanceof Result.Failed<Long> failed) {
                     packets.add(failed.failure().name());
                 }
             });
@@ -330,6 +330,26 @@ class MqttLeaderTest {
                 .hasSize(300)
                 .doesNotHaveDuplicates();
         assertThat(survivor.ended).isNull();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aBacklogOutlivesItsSubscriptionWhileAnotherAtQos0CoversIt(boolean unsubscribes) {
+        Client client = connect("c", 1).subscribe("t/a", 1);
+        publish("t.a", 1, "1", "2", "3");
+        client.subscribe(unsubscribes ? "t/+" : "t/a", 0);
+        client.session.unsubscribe(List.of(unsubscribes ? "t/a" : "other"), _ -> {});
+        client.drop(3_600);
+        publish("t.a", 1, "live");
+        assertThat(queued()).isEqualTo(3);
+
+        client = connect("c", 1);
+        for (int i = 0; i < 4; i++) {
+            client.acknowledgeAll();
+        }
+        assertThat(client.payloads()).containsExactly("1", "2", "3");
+        assertThat(queued()).isZero();
+        assertThat(queue().machine().mqtt().session("c").ended()).isEmpty();
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.mqtt.port.Queued;
 import io.penstock.broker.mqtt.port.Result;
+import io.penstock.broker.mqtt.port.TopicSubscription;
 import io.penstock.consensus.link.VersionRange;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.config.MqttStreamConfigs;
@@ -261,6 +262,31 @@ class MqttQueueLimitsTest {
         assertThat(leader(cluster).machine().store().bytes()).isBetween(28_000L, 30_000L);
         publisher = new TestingAttachment(hosts, cluster.nodes::run, "publisher");
         assertThat(publish("t", KILOBYTE, 1)).isNotNull();
+    }
+
+    @Test
+    void filtersThatTheLastReleaseRefusesWaitForEveryNode() {
+        TestingMembers cluster = new TestingMembers(7, 3, 3, "");
+        cluster.nodes.version("n3", VersionRange.STATE_PARTS);
+        cluster.awaitGroups(3);
+        var hosts = cluster.members.get("n1").host.hosts();
+        List<TopicSubscription> spaced = List.of(new TopicSubscription("a b", 1, false, false, 0));
+        List<TopicSubscription> many = IntStream.rangeClosed(0, 100)
+                .mapToObj(i -> new TopicSubscription("t/" + i, 1, false, false, 0))
+                .toList();
+        TestingAttachment hub = new TestingAttachment(hosts, cluster.nodes::run, "hub");
+        assertThat(hub.subscribe(spaced)).isInstanceOf(Result.Failed.class);
+        assertThat(hub.subscribe(many)).isInstanceOf(Result.Failed.class);
+        assertThat(hub.subscribe(many.subList(0, 100))).isEqualTo(new Result.Done<>(0L));
+
+        cluster.crash("n3", false);
+        cluster.nodes.version("n3", VersionRange.MQTT_CHANGES);
+        cluster.restart("n3");
+        cluster.nodes.run(20 * SECOND);
+
+        hub = new TestingAttachment(hosts, cluster.nodes::run, "hub");
+        assertThat(hub.subscribe(spaced)).isInstanceOf(Result.Done.class);
+        assertThat(hub.subscribe(many)).isInstanceOf(Result.Done.class);
     }
 
     @Test

@@ -63,7 +63,11 @@ final class TestingAttachment implements SessionListener {
 
     void subscribe(String filter) {
         List<TopicSubscription> wanted = List.of(new TopicSubscription(filter, 1, false, false, 0));
-        assertThat(this.<Void>result(done -> session.subscribe(wanted, done))).isEqualTo(Result.OK);
+        assertThat(subscribe(wanted)).isInstanceOf(Result.Done.class);
+    }
+
+    Result<Long> subscribe(List<TopicSubscription> wanted) {
+        return result(done -> session.subscribe(wanted, done));
     }
 
     Result<Void> retain(MqttMessage message) {

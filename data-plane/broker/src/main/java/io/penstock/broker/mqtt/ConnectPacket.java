@@ -30,7 +30,7 @@ record ConnectPacket(
         Will will) {
     static final int MAX_CLIENT_ID_BYTES = 256;
 
-    static ConnectPacket of(MqttConnectMessage packet) {
+    static ConnectPacket of(MqttConnectMessage packet, boolean bridge) {
         MqttConnectVariableHeader header = packet.variableHeader();
         if (header.version() < 4) {
             throw unsupportedVersion();
@@ -52,6 +52,7 @@ record ConnectPacket(
         }
         ClientTerms terms = new ClientTerms(
                 version5,
+                bridge,
                 given.isEmpty() ? "auto-" + UUID.randomUUID() : given,
                 (int) PacketCodec.number(properties, MqttProperties.RECEIVE_MAXIMUM, 0xFFFF),
                 PacketCodec.number(properties, MqttProperties.MAXIMUM_PACKET_SIZE, Long.MAX_VALUE),

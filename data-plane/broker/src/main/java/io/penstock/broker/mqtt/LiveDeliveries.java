@@ -1,5 +1,6 @@
 package io.penstock.broker.mqtt;
 
+import io.penstock.broker.mqtt.SubscriptionChanges.Source;
 import io.penstock.broker.permission.DenyFilter;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.SubscriptionTarget;
@@ -12,14 +13,26 @@ import java.util.List;
 
 /** Sends routed messages to a client at QoS 0, except those that its session gets from the queue. Any lane may call. */
 final class LiveDeliveries {
+    /** Stands for the sequence of a copy that has none, which is taken to follow every settled change. */
+    private static final long LATEST = Long.MAX_VALUE - 1;
+
     private final AttachedClient client;
     private final SubscriptionTable table;
+    private final SubscriptionChanges changes;
+    private final HeldMessages held;
     private final RetainedReplay replay;
     private final PublishEncoder encoder;
 
-    LiveDeliveries(AttachedClient client, SubscriptionTable table, RetainedReplay replay) {
+    LiveDeliveries(
+            AttachedClient client,
+            SubscriptionTable table,
+            SubscriptionChanges changes,
+            HeldMessages held,
+            RetainedReplay replay) {
         this.client = client;
         this.table = table;
+        this.changes = changes;
+        this.held = held;
         this.replay = replay;
         this.encoder = new PublishEncoder(client);
     }
@@ -43,16 +56,17 @@ final class LiveDeliveries {
         }
         // A push consumer shows the stored subject, which the subscription's filter has not seen.
         boolean pushed = !message.shownSlice().isEmpty();
-        Match match = entry.match();
-        if (pushed) {
-            from.spend(16);
-            match = table.takesPushed(message.route(), entry) ? match : null;
-        } else if (entry.overlaps()) {
-            from.spend(16);
-            match = table.match(subject.text(), own, entry);
-        }
-        if (match == null || (pushed && !MqttTopics.hasTopic(subject.text()))) {
+        if (pushed && !(entry.takesPushed() && MqttTopics.hasTopic(subject.text()))) {
             return;
+        }
+        Match match = entry.match();
+        if (entry.overlaps()) {
+            if (!message.isFirstFor(client.connection())) {
+                return;
+            }
+            from.spend(16 + table.size());
+            Match all = pushed ? null : table.match(subject.text(), own);
+            match = all == null ? match : all;
         }
         Slice headers = message.content().headers();
         from.spend(headers.length() / 32);
@@ -64,7 +78,9 @@ final class LiveDeliveries {
             if (properties.retain() && !entry.isShared()) {
                 replay.supersede(subject.text());
             }
-            if ((match.qos() > 0 || entry.isShared()) && properties.isQueuedIn(client.queueId(), subject)) {
+            boolean queued = (match.qos() > 0 || entry.isShared() || changes.affects(sequenceOf(properties)))
+                    && properties.isQueuedIn(client.queueId(), subject);
+            if (entry.isShared() ? queued : skipsOrHolds(from, message, match, queued ? properties : null)) {
                 return;
             }
         }
@@ -76,5 +92,27 @@ final class LiveDeliveries {
                 subject,
                 encoder.properties(from, subject, properties, message.reply(), match),
                 message.content());
+    }
+
+    private static long sequenceOf(MessageProperties properties) {
+        return properties.sequence() > 0 ? properties.sequence() : LATEST;
+    }
+
+    /** @param queued null unless the queue may deliver the message */
+    private boolean skipsOrHolds(Lane from, Envelope message, Match match, MessageProperties queued) {
+        if (queued == null) {
+            return held.hold(from, message, match, 0);
+        }
+        long sequence = sequenceOf(queued);
+        Source source = match.qos() > 0 ? Source.QUEUE : Source.LIVE;
+        if (changes.affects(sequence)) {
+            from.spend(16 + table.size() + changes.size());
+            source = changes.sourceOf(message.subject(), sequence, message.connection() == client.connection());
+        }
+        if (source == Source.QUEUE) {
+            held.expect(queued.sequence());
+            return true;
+        }
+        return held.hold(from, message, match, source == Source.UNDECIDED && sequence != LATEST ? sequence : 0);
     }
 }

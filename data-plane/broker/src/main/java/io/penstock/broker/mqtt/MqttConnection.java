@@ -30,23 +30,33 @@ import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.LoopLane;
 import io.penstock.broker.transport.Slice;
+import io.penstock.protocol.Subjects;
 import io.penstock.protocol.mqtt.MqttTopics;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /** One MQTT client from accept to close: CONNECT, its session, its will and its last packet. */
 public final class MqttConnection extends UserConnection {
-    /** The bound of every packet but PUBLISH. */
+    /** The bound of SUBSCRIBE and UNSUBSCRIBE. */
+    private static final int MAX_FILTERS_PACKET_BYTES = 256 * 1024;
+
+    /** The bound of every other packet but PUBLISH. */
     private static final int MAX_CONTROL_PACKET_BYTES = 64 * 1024;
+
+    /** Mosquitto's bridges announce their state on this subject, and have their will there. */
+    private static final String BRIDGE_STATE = "$SYS.broker.connection.*.state";
 
     /** Room for the headers that the server adds, which count towards the node's payload limit on routes and leaf links. */
     private static final int OWN_HEADER_BYTES = 256;
 
     /** The heap that the codec and the session's parts take beyond that of a NATS connection. */
-    private static final int CONNECTION_BYTES = 4 * 1024;
+    private static final int CONNECTION_BYTES = 5 * 1024;
 
     private static final int CONNECT = MqttMessageType.CONNECT.value();
     private static final int PUBLISH = MqttMessageType.PUBLISH.value();
+    private static final int SUBSCRIBE = MqttMessageType.SUBSCRIBE.value();
+    private static final int UNSUBSCRIBE = MqttMessageType.UNSUBSCRIBE.value();
     private static final int DISCONNECT = MqttMessageType.DISCONNECT.value();
 
     /** A connection passes the stages in this order, and can close in any. */
@@ -78,11 +88,30 @@ public final class MqttConnection extends UserConnection {
     /** Null while there is no will to publish. */
     private String willSubject;
 
+    /** The subject of a bridge's state if its user may not publish there, else null. */
+    private byte[] ignoredSubject;
+
     public MqttConnection(
             ClientContext context, MqttSessions sessions, LoopLane lane, Channel channel, ConnectionInfo info) {
         super(context, lane, channel, info);
         this.sessions = sessions;
-        this.throttle = new RateThrottle(this, context.clients(), publish, _ -> open.publishes.publish(publish));
+        this.throttle = new RateThrottle(this, context.clients(), publish, _ -> publish());
+    }
+
+    /** A bridge's default notification is no fault of its user, so it is acknowledged without counting as refused. */
+    private void publish() {
+        if (ignoredSubject == null
+                || publish.qos == 2
+                || publish.subject.length() != ignoredSubject.length
+                || !publish.subject.startsWith(ignoredSubject)) {
+            open.publishes.publish(publish);
+            return;
+        }
+        publisher.count(publish.sentLength());
+        if (publish.qos == 1) {
+            byte[] answer = PacketCodec.success(MqttMessageType.PUBACK, publish.packetId);
+            open.publishes.then(() -> send(answer));
+        }
     }
 
     @Override
@@ -106,9 +135,11 @@ public final class MqttConnection extends UserConnection {
         if (type == PUBLISH) {
             // The exact check follows once the topic's length is known.
             checkSize(size - 2 * MqttTopics.MAX_TOPIC_BYTES);
-        } else if (size > MAX_CONTROL_PACKET_BYTES) {
-            throw new PacketException(
-                    Reason.PACKET_TOO_LARGE, "this packet can have at most " + MAX_CONTROL_PACKET_BYTES + " bytes");
+            return;
+        }
+        int most = type == SUBSCRIBE || type == UNSUBSCRIBE ? MAX_FILTERS_PACKET_BYTES : MAX_CONTROL_PACKET_BYTES;
+        if (size > most) {
+            throw new PacketException(Reason.PACKET_TOO_LARGE, "this packet can have at most " + most + " bytes");
         }
     }
 
@@ -185,6 +216,10 @@ public final class MqttConnection extends UserConnection {
     /** Applies mappings and permissions. Returns null if the client may connect, but without its will. */
     private Will authorize(Will will) {
         MqttMessage given = will.message();
+        if (Subjects.matches(BRIDGE_STATE, given.subject()) && !permissions().canPublish(given.subject())) {
+            ignoredSubject = given.subject().getBytes(StandardCharsets.ISO_8859_1);
+            return null;
+        }
         checkQos(will.qos());
         checkSize(given.payload().length
                 + given.headers().length

@@ -19,14 +19,18 @@ final class OpenSession {
 
     private final AttachedClient client;
     private final SubscriptionTable table;
+    private final SubscriptionChanges changes;
+    private final HeldMessages held;
 
     OpenSession(AttachedClient client, int window) {
         this.client = client;
         this.table = new SubscriptionTable(client.connection());
+        this.changes = new SubscriptionChanges(table);
+        this.held = new HeldMessages(client, changes);
         this.publishes = new Publishes(client, table);
-        this.stored = new StoredDeliveries(client, table, window);
-        this.live = new LiveDeliveries(client, table, stored.replay);
-        this.requests = new SubscriptionRequests(client, table, stored.replay);
+        this.stored = new StoredDeliveries(client, table, changes, held, window);
+        this.live = new LiveDeliveries(client, table, changes, held, stored.replay);
+        this.requests = new SubscriptionRequests(client, table, changes, held, stored.replay);
     }
 
     /** Handles any packet but CONNECT, PUBLISH and DISCONNECT. */
@@ -81,6 +85,6 @@ final class OpenSession {
     }
 
     long heldBytes() {
-        return publishes.heldBytes() + stored.heldBytes() + table.heldBytes();
+        return publishes.heldBytes() + stored.heldBytes() + table.heldBytes() + changes.heldBytes() + held.heldBytes();
     }
 }

@@ -36,6 +36,7 @@ final class PacketCodec {
     static final byte[] PINGRESP = {(byte) 0xD0, 0};
 
     private static final byte[] VERSION_5 = {0, 4, 'M', 'Q', 'T', 'T', 5};
+    private static final byte[] BRIDGE = {0, 4, 'M', 'Q', 'T', 'T', (byte) 0x84};
     private static final int MAX_REASON_CHARS = 300;
 
     /** {@link MqttInput} has checked each packet against the limit in force. */
@@ -48,7 +49,12 @@ final class PacketCodec {
     /** Notes the version first, so that even a malformed CONNECT is answered in the client's version. */
     ConnectPacket decodeConnect(byte[] bytes, int start, int body, int end) {
         version5 = Arrays.equals(bytes, body, Math.min(end, body + VERSION_5.length), VERSION_5, 0, VERSION_5.length);
-        ConnectPacket connect = ConnectPacket.of((MqttConnectMessage) decode(bytes, start, end));
+        boolean bridge = Arrays.equals(bytes, body, Math.min(end, body + BRIDGE.length), BRIDGE, 0, BRIDGE.length);
+        if (bridge) {
+            // Netty knows only the standard's levels.
+            bytes[body + BRIDGE.length - 1] = 4;
+        }
+        ConnectPacket connect = ConnectPacket.of((MqttConnectMessage) decode(bytes, start, end), bridge);
         explainsProblems = connect.terms().wantsProblemInformation();
         maxPacketBytes = connect.terms().maxPacketBytes();
         return connect;

@@ -2,6 +2,7 @@ package io.penstock.broker.mqtt;
 
 import io.penstock.broker.client.UserConnection;
 import io.penstock.broker.mqtt.port.Loss;
+import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.broker.mqtt.port.MqttSession;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.routing.MessageHead;
@@ -10,6 +11,7 @@ import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.Outbox;
 import io.penstock.broker.transport.Slice;
 import io.penstock.protocol.mqtt.MqttTopics;
+import java.nio.charset.StandardCharsets;
 
 /** Writes PUBLISH packets straight into a lane's output for one client. Any lane may call. */
 final class PublishEncoder {
@@ -83,6 +85,17 @@ final class PublishEncoder {
         }
         outbox.endMessage(at, content, Content.Form.BARE_PAYLOAD);
         return true;
+    }
+
+    /** Encodes the properties and writes the packet, on the connection's loop. The reply may be null. */
+    boolean write(
+            int firstByte, int packetId, MqttMessage message, MessageProperties properties, String reply, Match match) {
+        Slice subject = new Slice();
+        subject.set(message.subject().getBytes(StandardCharsets.ISO_8859_1));
+        Content content = new Content();
+        content.set(message.headers(), message.payload());
+        byte[] encoded = properties(connection.lane, subject, properties, reply, match);
+        return write(connection.lane, firstByte, packetId, subject, encoded, content);
     }
 
     private static int writeShort(int value, byte[] out, int at) {

@@ -7,10 +7,7 @@ import io.penstock.broker.mqtt.port.Delivery;
 import io.penstock.broker.mqtt.port.Loss;
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.broker.mqtt.port.TopicSubscription;
-import io.penstock.broker.transport.Content;
-import io.penstock.broker.transport.Slice;
 import io.penstock.protocol.mqtt.MqttTopics;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -35,6 +32,8 @@ final class StoredDeliveries {
     /** What an open packet id waits for. QoS 2 passes the last three in order. */
     private enum Awaiting {
         PUBACK,
+        /** The session assigned QoS 2, but the message was sent at QoS 1. */
+        LOWERED_PUBACK,
         PUBREC,
         RELEASE,
         PUBCOMP
@@ -45,6 +44,8 @@ final class StoredDeliveries {
     private final AttachedClient client;
     private final UserConnection connection;
     private final SubscriptionTable table;
+    private final SubscriptionChanges changes;
+    private final HeldMessages held;
     private final PublishEncoder encoder;
     private final int window;
 
@@ -59,10 +60,17 @@ final class StoredDeliveries {
     /** Bytes that the current round of sending may still add. */
     private long room;
 
-    StoredDeliveries(AttachedClient client, SubscriptionTable table, int window) {
+    StoredDeliveries(
+            AttachedClient client,
+            SubscriptionTable table,
+            SubscriptionChanges changes,
+            HeldMessages held,
+            int window) {
         this.client = client;
         this.connection = client.connection();
         this.table = table;
+        this.changes = changes;
+        this.held = held;
         this.window = window;
         this.encoder = new PublishEncoder(client);
         this.replay = new RetainedReplay(client, this::scheduleSend);
@@ -83,7 +91,7 @@ final class StoredDeliveries {
     void acknowledge(Acknowledgement kind, int packetId) {
         Awaiting awaited = inFlight.get(packetId);
         Awaiting answered = switch (kind) {
-            case PUBACK -> Awaiting.PUBACK;
+            case PUBACK -> awaited == Awaiting.LOWERED_PUBACK ? awaited : Awaiting.PUBACK;
             case PUBREC, DISCARD -> Awaiting.PUBREC;
             case PUBCOMP -> Awaiting.PUBCOMP;
         };
@@ -99,7 +107,7 @@ final class StoredDeliveries {
             inFlight.remove(packetId);
         }
         if (packetId < FIRST_RETAINED_ID) {
-            client.session().acknowledge(packetId, kind);
+            client.session().acknowledge(packetId, awaited == Awaiting.LOWERED_PUBACK ? Acknowledgement.DISCARD : kind);
         }
         scheduleSend();
     }
@@ -134,8 +142,8 @@ final class StoredDeliveries {
                 break;
             }
         }
-        // Handing over now keeps later live messages of other lanes behind these.
-        connection.outbox(connection.lane).passFrom(0);
+        // This also hands the output over, which keeps later live messages of other lanes behind these.
+        held.release(false);
         sendScheduled = canSendQueued() || canSendRetained();
         if (sendScheduled) {
             var _ = client.events().after(DRAIN_CHECK, this::send);
@@ -149,6 +157,12 @@ final class StoredDeliveries {
         Match match = admit(delivery, properties);
         boolean shared = delivery.sharedFilter() != null;
         int qos = match != null && shared ? match.qos() : delivery.qos();
+        // The session does not know the sender, so its QoS may be that of a No Local subscription.
+        boolean lowered = qos == 2
+                && match != null
+                && match.qos() == 1
+                && properties.isFrom(client.terms().clientId());
+        qos = lowered ? 1 : qos;
         if (match != null && !shared && properties.retain()) {
             replay.supersede(message.subject());
         }
@@ -161,9 +175,14 @@ final class StoredDeliveries {
                         properties,
                         match);
         if (sent && qos > 0) {
-            inFlight.put(delivery.packetId(), qos == 1 ? Awaiting.PUBACK : Awaiting.PUBREC);
+            inFlight.put(
+                    delivery.packetId(),
+                    lowered ? Awaiting.LOWERED_PUBACK : qos == 1 ? Awaiting.PUBACK : Awaiting.PUBREC);
         } else {
             client.session().acknowledge(delivery.packetId(), sent ? Acknowledgement.PUBACK : Acknowledgement.DISCARD);
+        }
+        if (!shared) {
+            held.delivered(delivery.sequence());
         }
     }
 
@@ -186,8 +205,12 @@ final class StoredDeliveries {
             return entry == null ? UNSUBSCRIBED : entry.match();
         }
         boolean own = properties.isFrom(client.terms().clientId());
-        Match match = table.match(subject, own, null);
-        if (own && (match == null || match.qos() == 0)) {
+        connection.lane.spend(table.size());
+        if (own && changes.sourceOf(subject, delivery.sequence(), true) == SubscriptionChanges.Source.LIVE) {
+            return null;
+        }
+        Match match = table.match(subject, own);
+        if (own && match == null) {
             return null;
         }
         return match == null ? UNSUBSCRIBED : match;
@@ -216,18 +239,8 @@ final class StoredDeliveries {
     }
 
     private boolean write(int firstByte, int packetId, MqttMessage message, MessageProperties properties, Match match) {
-        Slice subject = new Slice();
-        subject.set(message.subject().getBytes(StandardCharsets.ISO_8859_1));
-        Content content = new Content();
-        content.set(message.headers(), message.payload());
         room -= message.size();
-        return encoder.write(
-                connection.lane,
-                firstByte,
-                packetId,
-                subject,
-                encoder.properties(connection.lane, subject, properties, null, match),
-                content);
+        return encoder.write(firstByte, packetId, message, properties, null, match);
     }
 
     long heldBytes() {

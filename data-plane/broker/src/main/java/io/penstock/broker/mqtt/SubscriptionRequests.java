@@ -25,22 +25,36 @@ final class SubscriptionRequests {
 
     private final AttachedClient client;
     private final SubscriptionTable table;
+    private final SubscriptionChanges changes;
+    private final HeldMessages held;
     private final RetainedReplay replay;
 
-    SubscriptionRequests(AttachedClient client, SubscriptionTable table, RetainedReplay replay) {
+    SubscriptionRequests(
+            AttachedClient client,
+            SubscriptionTable table,
+            SubscriptionChanges changes,
+            HeldMessages held,
+            RetainedReplay replay) {
         this.client = client;
         this.table = table;
+        this.changes = changes;
+        this.held = held;
         this.replay = replay;
     }
 
     /** Puts stored subscriptions into force as far as the present user may have them. */
     void restore(List<TopicSubscription> stored) {
+        List<String> refused = new ArrayList<>();
         for (TopicSubscription subscription : stored) {
             if (table.put(subscription) != null
                     && TopicFilter.parse(subscription.filter()).isShared()) {
                 // A member that cannot receive would take messages away from the rest of its group.
-                unsubscribe(List.of(subscription.filter()), _ -> {});
+                table.remove(subscription.filter());
+                refused.add(subscription.filter());
             }
+        }
+        if (!refused.isEmpty()) {
+            client.session().unsubscribe(refused, client.events().callback(this::closeIfFailed));
         }
     }
 
@@ -92,12 +106,14 @@ final class SubscriptionRequests {
                                     problems.isEmpty() ? null : problems.getFirst()));
             done.run();
         };
-        Consumer<Result<Void>> stored = result -> {
-            if (result instanceof Result.Failed<Void> failed) {
+        Consumer<Result<Long>> stored = result -> {
+            if (result instanceof Result.Failed<Long> failed) {
                 takeBack(granted, codes, Refusal.of(failed));
+                settle(result);
                 problems.add(failed.reason());
                 answer.run();
             } else {
+                settle(result);
                 replay.start(
                         granted.stream()
                                 .filter(Granted::replays)
@@ -107,7 +123,7 @@ final class SubscriptionRequests {
             }
         };
         if (granted.isEmpty()) {
-            stored.accept(Result.OK);
+            stored.accept(new Result.Done<>(0L));
         } else {
             client.session()
                     .subscribe(
@@ -126,7 +142,7 @@ final class SubscriptionRequests {
             return new Refusal(Reason.FILTER_INVALID, e.getMessage());
         }
         SubscriptionTable.Entry before = table.find(asked.topicFilter());
-        if (before == null && table.all().size() >= TopicSubscription.MAX_PER_SESSION) {
+        if (before == null && table.count() >= TopicSubscription.MAX_PER_SESSION) {
             client.connection().refuse(ErrorText.SUBSCRIPTIONS);
             return new Refusal(
                     Reason.QUOTA_EXCEEDED,
@@ -139,16 +155,36 @@ final class SubscriptionRequests {
             case SEND_AT_SUBSCRIBE_IF_NOT_YET_EXISTS -> !shared && before == null;
             case DONT_SEND_AT_SUBSCRIBE -> false;
         };
+        boolean bridged = client.terms().bridge() && !shared;
         TopicSubscription subscription = new TopicSubscription(
-                asked.topicFilter(), qos, option.isNoLocal(), option.isRetainAsPublished(), identifier);
+                asked.topicFilter(),
+                qos,
+                bridged || option.isNoLocal(),
+                bridged || option.isRetainAsPublished(),
+                identifier);
         Granted change = new Granted(index, subscription, before == null ? null : before.subscription(), replays);
+        boolean remembered = changes.begin(subscription.filter(), change.before, qos);
         Refusal refusal = table.put(subscription);
         if (refusal == null) {
             granted.add(change);
         } else {
             undo(change);
         }
+        // A new filter that overlaps no other has no earlier messages to receive.
+        if (remembered
+                && (refusal != null
+                        || (before == null && !table.find(subscription.filter()).overlaps()))) {
+            changes.cancel();
+        }
         return refusal;
+    }
+
+    /** Decides the messages that waited for the session's answer. Without a sequence, the client may get them twice. */
+    private void settle(Result<Long> result) {
+        long from = result instanceof Result.Done<Long> done ? done.value() : 0;
+        boolean pending = changes.isPending();
+        changes.settle(from);
+        held.release(pending && from == 0 && result instanceof Result.Done<Long>);
     }
 
     private void takeBack(List<Granted> granted, int[] codes, Refusal refusal) {
@@ -175,7 +211,12 @@ final class SubscriptionRequests {
         short[] codes = new short[filters.size()];
         List<String> removed = new ArrayList<>();
         for (int i = 0; i < codes.length; i++) {
-            if (table.remove(filters.get(i))) {
+            SubscriptionTable.Entry entry = table.find(filters.get(i));
+            if (entry != null) {
+                if (entry.overlaps()) {
+                    changes.begin(filters.get(i), entry.subscription(), 0);
+                }
+                table.remove(filters.get(i));
                 removed.add(filters.get(i));
                 replay.cancel(filters.get(i));
             } else {
@@ -187,11 +228,17 @@ final class SubscriptionRequests {
             return;
         }
         client.session().unsubscribe(removed, client.events().callback(result -> {
-            if (result instanceof Result.Failed<Void> failed) {
-                client.closer().accept(Refusal.of(failed));
-            } else {
+            closeIfFailed(result);
+            if (result instanceof Result.Done<Long>) {
+                settle(result);
                 done.accept(codes);
             }
         }));
+    }
+
+    private void closeIfFailed(Result<Long> result) {
+        if (result instanceof Result.Failed<Long> failed) {
+            client.closer().accept(Refusal.of(failed));
+        }
     }
 }

@@ -4,11 +4,16 @@ import io.penstock.broker.client.UserConnection;
 import io.penstock.broker.mqtt.port.TopicSubscription;
 import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.mqtt.MqttTopics;
 import io.penstock.protocol.mqtt.TopicFilter;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /**
  * A session's subscriptions and their patterns in the account's graph. The sid of a pattern is twice its subscription's
@@ -17,11 +22,19 @@ import java.util.Objects;
 final class SubscriptionTable {
     private static final int ENTRY_BYTES = 256;
 
+    /** A new filter is compared with this much text of the others. It is assumed to overlap the rest. */
+    private static final int MAX_COMPARED_CHARS = 64 * 1024;
+
     /**
      * @param live the patterns that are in the graph; null if permissions or limits allow none
      * @param overlaps whether another unshared subscription may match the same messages
      */
     record Entry(int slot, TopicSubscription subscription, TopicFilter live, Match match, boolean overlaps) {
+        /** A filter that begins with a wildcard would get a message again whenever any consumer reads it. */
+        boolean takesPushed() {
+            return live != null && !live.startsWithWildcard();
+        }
+
         boolean isShared() {
             return live != null && live.isShared();
         }
@@ -36,6 +49,11 @@ final class SubscriptionTable {
     }
 
     private final UserConnection connection;
+    private final Map<String, Entry> byFilter = new HashMap<>(2);
+
+    /** The filters that have a wildcard. Two different filters without one never overlap. */
+    private final Set<String> wildcards = new HashSet<>(2);
+
     private volatile Entry[] slots = {};
     private boolean noLocal;
     private long bytes;
@@ -46,7 +64,7 @@ final class SubscriptionTable {
 
     /** Groups of one name with different filters are distinct in MQTT, so the whole filter names the queue group. */
     static String queueOf(String sharedFilter) {
-        return sharedFilter == null ? null : Subjects.fromUtf8(sharedFilter);
+        return sharedFilter == null ? null : MqttTopics.toQueueGroup(sharedFilter);
     }
 
     /** Adds or replaces a subscription. If it returns a refusal, the subscription is in the table but gets no messages. */
@@ -56,9 +74,11 @@ final class SubscriptionTable {
         int free = Arrays.asList(slots).indexOf(null);
         int slot = before != null ? before.slot : free < 0 ? slots.length : free;
         String queue = filter.isShared() ? queueOf(subscription.filter()) : null;
-        if (before == null) {
-            // Another lane can choose this member of a shared group as soon as it is in the graph.
-            set(slot, new Entry(slot, subscription, filter, Match.of(subscription), !filter.isShared()));
+        boolean inGraph = before != null && before.live != null;
+        // Other lanes deliver for the entry as soon as it is in the graph, so the overlaps are marked first.
+        boolean overlaps = inGraph ? before.overlaps : !filter.isShared() && markOverlaps(slot, filter.patterns());
+        if (!inGraph) {
+            set(slot, new Entry(slot, subscription, filter, Match.of(subscription), overlaps));
         }
         List<String> live = new ArrayList<>(2);
         for (String pattern : filter.patterns()) {
@@ -76,7 +96,6 @@ final class SubscriptionTable {
             }
             live.add(pattern);
         }
-        boolean overlaps = !filter.isShared() && markOverlaps(slot, live);
         set(
                 slot,
                 new Entry(
@@ -89,9 +108,18 @@ final class SubscriptionTable {
     }
 
     private boolean markOverlaps(int slot, List<String> patterns) {
+        List<Entry> others = Subjects.hasWildcard(patterns.getFirst())
+                ? List.copyOf(byFilter.values())
+                : wildcards.stream().map(byFilter::get).toList();
         boolean any = false;
-        for (Entry other : slots) {
-            if (other != null && other.slot != slot && other.isUnshared() && overlap(patterns, other.live.patterns())) {
+        int compared = 0;
+        for (Entry other : others) {
+            if (other.slot == slot || !other.isUnshared()) {
+                continue;
+            }
+            compared += patterns.getFirst().length()
+                    + other.live.patterns().getFirst().length();
+            if (compared > MAX_COMPARED_CHARS || overlap(patterns, other.live.patterns())) {
                 any = true;
                 if (!other.overlaps) {
                     set(other.slot, new Entry(other.slot, other.subscription, other.live, other.match, true));
@@ -112,14 +140,12 @@ final class SubscriptionTable {
         return false;
     }
 
-    /** Returns whether the subscription existed. */
-    boolean remove(String filter) {
+    void remove(String filter) {
         Entry entry = find(filter);
         if (entry != null) {
             leaveGraph(entry.slot);
             set(entry.slot, null);
         }
-        return entry != null;
     }
 
     private void leaveGraph(int slot) {
@@ -130,6 +156,13 @@ final class SubscriptionTable {
     private void set(int slot, Entry entry) {
         Entry[] changed = Arrays.copyOf(slots, Math.max(slots.length, slot + 1));
         bytes += cost(entry) - cost(changed[slot]);
+        String filter = (entry == null ? changed[slot] : entry).subscription.filter();
+        if (entry == null) {
+            byFilter.remove(filter);
+            wildcards.remove(filter);
+        } else if (byFilter.put(filter, entry) == null && (filter.contains("+") || filter.contains("#"))) {
+            wildcards.add(filter);
+        }
         changed[slot] = entry;
         slots = changed;
         noLocal |= entry != null && entry.subscription.noLocal();
@@ -156,12 +189,17 @@ final class SubscriptionTable {
     }
 
     Entry find(String filter) {
-        for (Entry entry : slots) {
-            if (entry != null && entry.subscription.filter().equals(filter)) {
-                return entry;
-            }
-        }
-        return null;
+        return byFilter.get(filter);
+    }
+
+    /** The number of subscriptions; on the loop. */
+    int count() {
+        return byFilter.size();
+    }
+
+    /** The number of slots that a match visits. */
+    int size() {
+        return slots.length;
     }
 
     /** Returns the entry that the router delivers for, or null if it has just been removed. */
@@ -175,17 +213,14 @@ final class SubscriptionTable {
         return sid / 2 < current.length ? current[sid / 2] : null;
     }
 
-    /**
-     * Whether this entry delivers what a consumer sends to {@code route}. Filters that begin with a wildcard do not, or they
-     * would get a message again whenever any consumer reads it.
-     */
-    boolean takesPushed(String route, Entry entry) {
-        if (entry.isShared()) {
-            return !entry.live.startsWithWildcard();
-        }
-        for (Entry first : slots) {
-            if (first != null && first.takes(route, false) && !first.live.startsWithWildcard()) {
-                return first.slot == entry.slot;
+    /** Whether a subscription at QoS 1 or 2 takes a message, apart from those with these filters. */
+    boolean queues(String subject, boolean own, Set<String> except) {
+        for (Entry entry : slots) {
+            if (entry != null
+                    && entry.subscription.qos() > 0
+                    && entry.takes(subject, own)
+                    && !except.contains(entry.subscription.filter())) {
+                return true;
             }
         }
         return false;
@@ -195,15 +230,11 @@ final class SubscriptionTable {
      * Combines the unshared subscriptions that take a message; null if none does.
      *
      * @param own whether this client published the message
-     * @param first if not null, the result is null when an earlier entry takes the message, so that only one delivers it
      */
-    Match match(String subject, boolean own, Entry first) {
+    Match match(String subject, boolean own) {
         Match all = null;
         for (Entry entry : slots) {
             if (entry != null && entry.takes(subject, own)) {
-                if (first != null && entry.slot < first.slot) {
-                    return null;
-                }
                 all = all == null ? entry.match : all.and(entry.match);
             }
         }

@@ -25,6 +25,7 @@ import io.penstock.broker.permission.SubjectPermission;
 import io.penstock.broker.testing.TestingWire;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.OwnError;
+import io.penstock.protocol.mqtt.MqttHeaders;
 import io.penstock.testkit.mqtt.Connect;
 import io.penstock.testkit.mqtt.MqttWireClient;
 import io.penstock.testkit.mqtt.Packet;
@@ -43,6 +44,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -274,7 +277,7 @@ class MqttConnectionTest {
         client.subscribe("window", 1);
         session.expect("read window after 0").accept(page(null, "window"));
         Packet retained = client.expect(Packet.Type.PUBLISH);
-        session.listener.deliver(new Delivery(1, 1, false, null, message("window")));
+        session.listener.deliver(new Delivery(1, 1, 1, false, null, message("window")));
         client.send(Publish.of("barrier", "", 1), 5);
         session.expect("publish barrier").accept(QUEUED);
         client.expect(Packet.Type.PUBACK, 5);
@@ -294,12 +297,91 @@ class MqttConnectionTest {
         connection("denied").updatePermissions(new Permissions(none, none, null));
         session.expect("drop will");
         session.expect("unsubscribe [$share/g/denied/b]");
-        session.listener.deliver(new Delivery(4, 1, false, null, message("denied.a")));
+        session.listener.deliver(new Delivery(4, 1, 1, false, null, message("denied.a")));
         session.expect("DELIVERY_DENIED");
         session.expect("DISCARD 4");
         assertThat(connection("denied").subscriptionCount()).isZero();
         client.close();
         session.expect("detach");
+    }
+
+    /** Routes the live copies of queued messages, with their sequences as payloads. */
+    private static void routeCopies(String clientId, String subject, long... sequences) {
+        InternalClient server = connection(clientId).account().internalClient(ConnectionKind.JETSTREAM);
+        for (long sequence : sequences) {
+            byte[] headers = PublishHeaders.with(
+                    PublishHeaders.with(
+                            PublishHeaders.plain(1, false), MqttHeaders.QUEUED, MqttHeaders.queuedMark(7, subject)),
+                    MqttHeaders.SEQUENCE,
+                    Long.toString(sequence));
+            server.publish(subject, null, headers, Long.toString(sequence).getBytes(StandardCharsets.UTF_8));
+        }
+        server.flush();
+    }
+
+    /** Returns what answers the SUBSCRIBE with the first sequence of the change. */
+    private LongConsumer beginSubscribe(String filter, int qos) throws InterruptedException {
+        client.sendSubscribe(filter, NO_RETAINED | qos);
+        Consumer<Result<?>> done = session.expect("subscribe " + filter);
+        return from -> {
+            done.accept(new Result.Done<>(from));
+            client.expect(Packet.Type.SUBACK);
+        };
+    }
+
+    private List<String> payloads(int count) {
+        return Stream.generate(() -> client.expect(Packet.Type.PUBLISH).payload())
+                .limit(count)
+                .toList();
+    }
+
+    @Test
+    void aRaisedSubscriptionGetsLiveCopiesUpToTheQueuesFirstMessage() throws Exception {
+        connect(Connect.of(V5, "raised"));
+        beginSubscribe("slow/raised", 0).accept(1);
+        LongConsumer answer = beginSubscribe("slow/raised", 1);
+        routeCopies("raised", "slow.raised", 3, 5);
+        answer.accept(5);
+        routeCopies("raised", "slow.raised", 4, 6);
+        session.listener.deliver(new Delivery(1, 5, 1, false, null, message("slow.raised")));
+        session.listener.deliver(new Delivery(2, 6, 1, false, null, message("slow.raised")));
+        client.publish("slow/raised", "end", 0);
+        assertThat(payloads(5))
+                .containsExactlyInAnyOrder("3", "4", "stored", "stored", "end")
+                .startsWith("3")
+                .endsWith("end");
+    }
+
+    @Test
+    void aLoweredSubscriptionGetsLiveCopiesAfterTheQueuesLastMessage() throws Exception {
+        connect(Connect.of(V5, "lowered"));
+        beginSubscribe("slow/lowered", 1).accept(1);
+        LongConsumer answer = beginSubscribe("slow/lowered", 0);
+        routeCopies("lowered", "slow.lowered", 3, 5);
+        answer.accept(5);
+        routeCopies("lowered", "slow.lowered", 4, 6);
+        session.listener.deliver(new Delivery(1, 3, 1, false, null, message("slow.lowered")));
+        session.listener.deliver(new Delivery(2, 4, 1, false, null, message("slow.lowered")));
+        assertThat(payloads(4)).containsExactlyInAnyOrder("stored", "stored", "5", "6").containsSubsequence("5", "6");
+    }
+
+    @Test
+    void aChangeWithoutASequenceLosesNoLiveCopy() throws Exception {
+        connect(Connect.of(V5, "unknown"));
+        beginSubscribe("slow/unknown", 0).accept(1);
+        LongConsumer answer = beginSubscribe("slow/unknown", 1);
+        routeCopies("unknown", "slow.unknown", 3);
+        answer.accept(0);
+        assertThat(payloads(1)).containsExactly("3");
+    }
+
+    @Test
+    void aLiveMessageDoesNotWaitForEverForOneThatTheQueueDropped() {
+        connect(Connect.of(V5, "dropped"));
+        client.subscribe("dropped", NO_RETAINED | 1);
+        routeCopies("dropped", "dropped", 3);
+        client.publish("dropped", "live", 0);
+        assertThat(payloads(1)).containsExactly("live");
     }
 
     @Test

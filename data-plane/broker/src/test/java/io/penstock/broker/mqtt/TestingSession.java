@@ -43,15 +43,17 @@ final class TestingSession implements MqttSession {
     }
 
     @Override
-    public void subscribe(List<TopicSubscription> subscriptions, Consumer<Result<Void>> done) {
-        done.accept(
-                subscriptions.getFirst().filter().equals("full")
-                        ? new Result.Failed<>(Failure.LIMIT, "full")
-                        : Result.OK);
+    public void subscribe(List<TopicSubscription> subscriptions, Consumer<Result<Long>> done) {
+        String filter = subscriptions.getFirst().filter();
+        if (filter.startsWith("slow")) {
+            note("subscribe " + filter, done);
+        } else {
+            done.accept(filter.equals("full") ? new Result.Failed<>(Failure.LIMIT, "full") : new Result.Done<>(1L));
+        }
     }
 
     @Override
-    public void unsubscribe(List<String> filters, Consumer<Result<Void>> done) {
+    public void unsubscribe(List<String> filters, Consumer<Result<Long>> done) {
         note("unsubscribe " + filters, done);
     }
 

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 class MqttSessionModelTest {
     private static final int STEPS = 400;
     private static final int QUEUE_MESSAGES = 24;
+    private static final String ENDED = "a subscription that fell to QoS 0";
     private static final List<String> SUBJECTS = List.of("a", "a.b", "c.b", "$x.b");
     private static final Map<String, Set<String>> MATCHES = new TreeMap<>(Map.of(
             "#", Set.of("a", "a.b", "c.b"),
@@ -199,13 +200,21 @@ class MqttSessionModelTest {
 
         private void subscribe(Session session, MqttSessionState real, String filter) {
             int qos = random.nextInt(3);
-            apply(new MqttRecord.Subscribe(
-                    real.id(), real.epoch(), List.of(TestingQueue.subscription(filter, qos)), 100));
+            var wanted = List.of(TestingQueue.subscription(filter, qos));
+            // The queue keeps exactly what is needed only while a pattern has one ended subscription.
+            boolean keeps = sessions.values().stream().noneMatch(each -> each.waiting.containsKey(ENDED));
+            apply(
+                    keeps
+                            ? new MqttRecord.Change(real.id(), real.epoch(), wanted, List.of(), 100)
+                            : new MqttRecord.Subscribe(real.id(), real.epoch(), wanted, 100));
             session.filters.add(filter);
             if (filter.startsWith("$share/")) {
                 sessions.computeIfAbsent(filter, _ -> new Session()).waiting.putIfAbsent(filter, new TreeSet<>());
             } else if (qos == 0) {
-                session.waiting.remove(filter);
+                Set<Long> owed = session.waiting.remove(filter);
+                if (keeps && owed != null) {
+                    session.waiting.put(ENDED, owed);
+                }
             } else {
                 session.waiting.putIfAbsent(filter, new TreeSet<>());
             }
@@ -239,7 +248,7 @@ class MqttSessionModelTest {
             }
             sessions.values()
                     .forEach(each -> each.waiting.forEach((filter, waiting) -> {
-                        if (MATCHES.get(filter).contains(subject)) {
+                        if (MATCHES.getOrDefault(filter, Set.of()).contains(subject)) {
                             waiting.add(sequence);
                         }
                     }));
@@ -268,6 +277,10 @@ class MqttSessionModelTest {
             }
             for (int times = 1 + random.nextInt(2); times > 0; times--) {
                 apply(new MqttRecord.Progress(real(name).id(), real(name).epoch(), steps));
+            }
+            if (session.connected && session.waiting.remove(ENDED, Set.of())) {
+                apply(new MqttRecord.Drained(real(name).id(), real(name).epoch(), sequence));
+                assertThat(real(name).ended()).isEmpty();
             }
         }
 

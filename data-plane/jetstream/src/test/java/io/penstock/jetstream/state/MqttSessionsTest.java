@@ -90,10 +90,10 @@ class MqttSessionsTest {
         queue.subscribe(session, "$share/g/a");
         assertThat(queue.apply(queue.connect("d", true, 0, -1))).isEqualTo(Status.LIMIT);
         for (int i = 1; i < MqttSessionState.MAX_FILTERS; i++) {
-            assertThat(queue.subscribe(session, "t/" + i)).isEqualTo(Status.DONE);
+            assertThat(queue.subscribe(session, "t/" + i)).isInstanceOf(MqttOutcome.Changed.class);
         }
         assertThat(queue.subscribe(session, "more")).isEqualTo(Status.LIMIT);
-        assertThat(queue.subscribe(session, "t/1")).isEqualTo(Status.DONE);
+        assertThat(queue.subscribe(session, "t/1")).isEqualTo(new MqttOutcome.Changed(0));
         assertThat(queue.apply(queue.connect("c", true, 0, -1))).isInstanceOf(MqttOutcome.Attached.class);
     }
 

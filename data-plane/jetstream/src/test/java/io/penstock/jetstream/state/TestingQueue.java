@@ -67,7 +67,7 @@ final class TestingQueue {
     MqttOutcome subscribe(MqttSessionState session, String... filters) {
         var wanted =
                 Arrays.stream(filters).map(filter -> subscription(filter, 2)).toList();
-        return apply(new MqttRecord.Subscribe(session.id(), session.epoch(), wanted, maxSessions));
+        return apply(new MqttRecord.Change(session.id(), session.epoch(), wanted, List.of(), maxSessions));
     }
 
     MqttOutcome publish(MqttSessionState session, long number, int packetId) {

@@ -7,7 +7,8 @@ package io.penstock.broker.mqtt.port;
  * @param qos 1 or 2; always 1 for a shared group, whose members at QoS 0 acknowledge as they send
  * @param sharedFilter the {@code $share/} filter that it is delivered for, or null
  */
-public record Delivery(int packetId, int qos, boolean duplicate, String sharedFilter, MqttMessage message) {
+public record Delivery(
+        int packetId, long sequence, int qos, boolean duplicate, String sharedFilter, MqttMessage message) {
     public static final int LAST_SESSION_ID = 32_767;
 
     /** The connection uses the higher ids for retained messages. */

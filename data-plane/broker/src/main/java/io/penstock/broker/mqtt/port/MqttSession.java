@@ -9,10 +9,15 @@ import java.util.function.Consumer;
  */
 public interface MqttSession {
 
-    /** Adds or replaces subscriptions of any QoS, all or none. */
-    void subscribe(List<TopicSubscription> subscriptions, Consumer<Result<Void>> done);
+    /**
+     * Adds or replaces subscriptions of any QoS, all or none.
+     *
+     * @param done gets the first sequence of the queue to which the change applies, or 0 if that is not known
+     */
+    void subscribe(List<TopicSubscription> subscriptions, Consumer<Result<Long>> done);
 
-    void unsubscribe(List<String> filters, Consumer<Result<Void>> done);
+    /** @param done as for {@link #subscribe} */
+    void unsubscribe(List<String> filters, Consumer<Result<Long>> done);
 
     /** Stores a retained message until the expiry in its headers. An empty payload deletes the subject's message. */
     void retain(MqttMessage message, Consumer<Result<Void>> done);

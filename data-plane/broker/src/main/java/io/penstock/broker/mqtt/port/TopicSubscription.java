@@ -7,5 +7,5 @@ package io.penstock.broker.mqtt.port;
  * @param identifier 0 for none
  */
 public record TopicSubscription(String filter, int qos, boolean noLocal, boolean retainAsPublished, int identifier) {
-    public static final int MAX_PER_SESSION = 100;
+    public static final int MAX_PER_SESSION = 1_000;
 }

@@ -10,7 +10,9 @@ import io.penstock.jetstream.state.mqtt.MqttSessionState;
 import io.penstock.jetstream.state.mqtt.MqttSubscription;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.mqtt.TopicFilter;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Answers the requests of a connection that owns its session. */
@@ -56,7 +58,8 @@ record Connection(QueueContext queue, Recipient recipient, Outbox outbox, String
             return Replies.of(outcome, "the MQTT queue refused the message");
         }
         String messageId = packetId == 0 ? null : "mqtt-" + Long.toHexString(queue.id()) + "-" + sequence;
-        return new Reply.Published(new Queued(packetId != 0 && duplicate, messageId, queue.hasStream(subject)));
+        return new Reply.Published(
+                new Queued(packetId != 0 && duplicate, messageId, queue.hasStream(subject), sequence));
     }
 
     void release(int packetId, Consumer<Reply> reply) {
@@ -69,16 +72,6 @@ record Connection(QueueContext queue, Recipient recipient, Outbox outbox, String
     }
 
     void subscribe(Request.Subscribe request, Consumer<Reply> reply) {
-        List<String> held =
-                state().subscriptions().stream().map(MqttSubscription::filter).toList();
-        long added = request.subscriptions().stream()
-                .filter(each -> !held.contains(each.filter()))
-                .count();
-        ApiError noMemory = added == 0 ? null : queue.growthRefusal(added * SUBSCRIPTION_BYTES);
-        if (noMemory != null) {
-            reply.accept(Replies.refused(noMemory));
-            return;
-        }
         List<MqttSubscription> wanted = request.subscriptions().stream()
                 .map(each -> new MqttSubscription(
                         each.filter(),
@@ -89,11 +82,36 @@ record Connection(QueueContext queue, Recipient recipient, Outbox outbox, String
                         each.identifier(),
                         0))
                 .toList();
-        changeSubscriptions(new MqttRecord.Subscribe(session, epoch, wanted, request.maxSessions()), reply);
+        long bytes = growth(wanted);
+        ApiError noMemory = bytes == 0 ? null : queue.growthRefusal(bytes);
+        if (noMemory != null) {
+            reply.accept(Replies.refused(noMemory));
+            return;
+        }
+        changeSubscriptions(
+                queue.clusterKnowsChanges()
+                        ? new MqttRecord.Change(session, epoch, wanted, List.of(), request.maxSessions())
+                        : new MqttRecord.Subscribe(session, epoch, wanted, request.maxSessions()),
+                reply);
+    }
+
+    /** A subscription that falls to QoS 0 counts as new, because the session keeps the old one for a while. */
+    private long growth(List<MqttSubscription> wanted) {
+        Map<String, Integer> held = new HashMap<>();
+        state().subscriptions().forEach(each -> held.put(each.filter(), each.qos()));
+        return wanted.stream()
+                .filter(each -> !held.containsKey(each.filter()) || (each.qos() == 0 && held.get(each.filter()) > 0))
+                .mapToLong(each ->
+                        SUBSCRIPTION_BYTES + 3L * each.patterns().getFirst().length())
+                .sum();
     }
 
     void unsubscribe(List<String> filters, Consumer<Reply> reply) {
-        changeSubscriptions(new MqttRecord.Unsubscribe(session, epoch, filters), reply);
+        changeSubscriptions(
+                queue.clusterKnowsChanges()
+                        ? new MqttRecord.Change(session, epoch, List.of(), filters, 0)
+                        : new MqttRecord.Unsubscribe(session, epoch, filters),
+                reply);
     }
 
     private void changeSubscriptions(MqttRecord record, Consumer<Reply> reply) {

@@ -88,7 +88,7 @@ final class Connections {
             return;
         }
         Connection connection = add(recipient, session, window);
-        Reply answer = Replies.attached(session, queue.id());
+        Reply answer = Replies.attached(session, queue.id(), queue.clusterKnowsChanges());
         // A device's "offline" will must not overwrite the "online" that it publishes once it is connected.
         wills.afterEarlier(session.epoch(), () -> {
             if (byClientId.get(connection.clientId()) == connection) {

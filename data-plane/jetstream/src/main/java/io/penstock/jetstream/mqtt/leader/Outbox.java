@@ -4,6 +4,7 @@ import io.penstock.broker.mqtt.port.Acknowledgement;
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.mqtt.wire.Sent;
+import io.penstock.jetstream.state.mqtt.MqttRecord;
 import io.penstock.jetstream.state.mqtt.MqttSessionState;
 import io.penstock.jetstream.state.mqtt.MqttStep;
 import io.penstock.jetstream.state.mqtt.MqttStep.Kind;
@@ -21,6 +22,7 @@ final class Outbox extends QueueTask implements SharedGroup.Member {
     private final SharedGroups groups;
     private final Recipient recipient;
     private final long session;
+    private final long epoch;
     private final Window window;
     private final QueueCursor cursor;
     private final StepBatch steps;
@@ -33,6 +35,7 @@ final class Outbox extends QueueTask implements SharedGroup.Member {
     private final Map<Sent, SharedGroup> borrowed = new LinkedHashMap<>();
 
     private List<SharedGroup> joined = List.of();
+    private boolean forgetting;
     private boolean closed;
 
     Outbox(
@@ -47,6 +50,7 @@ final class Outbox extends QueueTask implements SharedGroup.Member {
         this.groups = groups;
         this.recipient = recipient;
         this.session = state.id();
+        this.epoch = state.epoch();
         this.window = new Window(queue, windowSize, state.lastPacketId());
         this.cursor = new QueueCursor(queue, watches, this);
         this.steps = new StepBatch(queue, state);
@@ -145,13 +149,30 @@ final class Outbox extends QueueTask implements SharedGroup.Member {
         while (window.hasRoom() && queue.logRoom().admits(this)) {
             QueueCursor.Match match = cursor.next(state, allowance);
             if (match == null) {
-                return;
+                break;
             }
             Sent sent = window.addOwn(match.sequence());
             Kind stage = match.qos() == 2 ? Kind.SENT_QOS2 : Kind.SENT_QOS1;
             steps.add(stage, sent.sequence(), sent.packetId(), () -> {
                 unsent.add(new Unsent(sent, stage, false));
                 wake();
+            });
+        }
+        forgetDrained(state);
+    }
+
+    /** Logs the end of former subscriptions, after the steps that send their last messages. */
+    private void forgetDrained(MqttSessionState state) {
+        long drained = 0;
+        for (MqttSubscription each : state.ended()) {
+            drained = cursor.hasPassed(each.end()) ? each.end() : drained;
+        }
+        if (drained > 0 && !forgetting) {
+            forgetting = true;
+            flush();
+            queue.propose(new MqttRecord.Drained(session, epoch, drained), _ -> {
+                forgetting = false;
+                subscriptionsChanged();
             });
         }
     }

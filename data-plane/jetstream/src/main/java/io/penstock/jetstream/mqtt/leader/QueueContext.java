@@ -16,6 +16,7 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.mqtt.MqttDrop;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
+import io.penstock.jetstream.state.mqtt.MqttSessionState;
 import io.penstock.jetstream.state.mqtt.MqttSessionTable;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.jetstream.stream.StreamWriter;
@@ -37,6 +38,9 @@ final class QueueContext {
     private static final int MAX_UNLOGGED_STEPS = 2_048;
     /** Applying a step takes about as long as storing this many bytes. */
     private static final int STEP_WEIGHT_BYTES = 256;
+
+    /** A record that moves a session's cursor or changes its subscriptions visits each of its filters. */
+    private static final int FILTER_WEIGHT_BYTES = 64;
 
     private static final long POLL_NANOS = 1_000_000_000L;
 
@@ -92,6 +96,11 @@ final class QueueContext {
         return taking != null && !taking.config().noAck();
     }
 
+    /** Whether every node knows {@link MqttRecord.Change} and filters with escapes. */
+    boolean clusterKnowsChanges() {
+        return !stream.group().clustered() || stream.group().assignments().clusterKnowsMqttChanges();
+    }
+
     /** Why a new session, subscription or large will of this size is refused; null when it fits. */
     ApiError growthRefusal(long bytes) {
         ApiError refusal = account().memoryRefusal(bytes);
@@ -135,7 +144,15 @@ final class QueueContext {
                 .propose(
                         account().name(),
                         RecordApplier.encode(stream.id(), record),
-                        new Pending(false, steps, applied));
+                        new Pending(false, (long) steps * STEP_WEIGHT_BYTES + filterWeight(record), applied));
+    }
+
+    private long filterWeight(MqttRecord record) {
+        MqttSessionState session = record instanceof MqttRecord.OfSession change ? table().get(change.session()) : null;
+        return session == null
+                ? 0
+                : (long) FILTER_WEIGHT_BYTES
+                        * (session.subscriptions().size() + session.ended().size());
     }
 
     /** Logs a record with a message, under the limits of a publish. A refusal may come before this returns. */
@@ -239,6 +256,12 @@ final class QueueContext {
         propose(new MqttRecord.Dropped(reason, messages), _ -> {});
     }
 
+    /** Adds a queued message's sequence to its live copy. */
+    static MqttMessage withSequence(MqttMessage message, long sequence) {
+        byte[] headers = HeaderEdits.set(message.headers(), MqttHeaders.SEQUENCE, Long.toString(sequence));
+        return new MqttMessage(message.subject(), headers, message.payload());
+    }
+
     /** Routes a message to live subscribers and the tenant's streams. Sessions skip it if it was queued for them. */
     void route(MqttMessage message, boolean queued, String reply) {
         byte[] headers = queued
@@ -291,12 +314,12 @@ final class QueueContext {
 
     private final class Pending implements Waiter {
         private final boolean refusable;
-        private final int steps;
+        private final long weight;
         private final Consumer<MqttOutcome> done;
 
-        Pending(boolean refusable, int steps, Consumer<MqttOutcome> done) {
+        Pending(boolean refusable, long weight, Consumer<MqttOutcome> done) {
             this.refusable = refusable;
-            this.steps = steps;
+            this.weight = weight;
             this.done = done;
         }
 
@@ -320,7 +343,7 @@ final class QueueContext {
 
         @Override
         public long storedBytes() {
-            return (long) steps * STEP_WEIGHT_BYTES;
+            return weight;
         }
 
         @Override

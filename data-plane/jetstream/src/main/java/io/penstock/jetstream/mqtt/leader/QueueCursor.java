@@ -25,6 +25,9 @@ final class QueueCursor {
     /** Every match below this sequence has been returned. */
     private long from;
 
+    /** The last search found no further match. */
+    private boolean atEnd;
+
     private boolean reading;
     private long lastRead;
 
@@ -43,7 +46,13 @@ final class QueueCursor {
         watch(List.of());
     }
 
+    /** Whether every match up to a sequence that the queue has reached has been returned. Valid after {@link #next}. */
+    boolean hasPassed(long sequence) {
+        return atEnd || from > sequence;
+    }
+
     private void watch(List<String> patterns) {
+        atEnd = false;
         List<Watches.Watch> before = watched;
         watched = patterns.stream().map(watches::acquire).toList();
         before.forEach(watch -> watches.release(watch, task));
@@ -51,6 +60,7 @@ final class QueueCursor {
 
     /** Returns the next message and moves past it; null if there is none, it is being read or the allowance is spent. */
     Match next(MqttSessionState session, Allowance allowance) {
+        atEnd = false;
         while (allowance.remains()) {
             long position = Math.max(from, session.nextSequence());
             long first = Long.MAX_VALUE;
@@ -62,6 +72,7 @@ final class QueueCursor {
             allowance.spend(1);
             allowance.scanned(watched.size());
             if (first > last) {
+                atEnd = true;
                 watched.forEach(watch -> watches.await(watch, task));
                 return null;
             }

@@ -11,7 +11,7 @@ import java.util.List;
 
 /** Turns the outcomes of records into replies. */
 final class Replies {
-    static final Reply DONE = new Reply.Done();
+    static final Reply DONE = new Reply.Done(0);
     static final Reply.Failed DETACHED = new Reply.Failed(Failure.UNAVAILABLE, "the connection has lost its session");
     static final Reply.Failed TAKEN_OVER =
             new Reply.Failed(Failure.TAKEN_OVER, "another connection has this client id");
@@ -23,6 +23,7 @@ final class Replies {
     static Reply of(MqttOutcome outcome, String limit) {
         return switch (outcome) {
             case MqttOutcome.Refused(ApiError error) -> refused(error);
+            case MqttOutcome.Changed(long from) -> new Reply.Done(from);
             case MqttOutcome.Status.STALE -> DETACHED;
             case MqttOutcome.Status.LIMIT -> new Reply.Failed(Failure.LIMIT, limit);
             default -> DONE;
@@ -35,11 +36,11 @@ final class Replies {
         return new Reply.Failed(permanent ? Failure.REJECTED : Failure.LIMIT, error.description());
     }
 
-    static Reply attached(MqttSessionState session, long queueId) {
+    static Reply attached(MqttSessionState session, long queueId, boolean takesEscapes) {
         List<TopicSubscription> subscriptions = session.subscriptions().stream()
                 .map(each -> new TopicSubscription(
                         each.filter(), each.qos(), each.noLocal(), each.retainAsPublished(), each.identifier()))
                 .toList();
-        return new Reply.Attached(session.attachment().resumed(), queueId, subscriptions);
+        return new Reply.Attached(session.attachment().resumed(), queueId, subscriptions, takesEscapes);
     }
 }

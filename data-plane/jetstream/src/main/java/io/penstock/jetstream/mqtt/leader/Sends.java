@@ -39,6 +39,7 @@ final class Sends {
             "Penstock-Producer",
             MqttHeaders.LOCAL,
             MqttHeaders.QUEUED,
+            MqttHeaders.SEQUENCE,
             MqttHeaders.REPEATED,
             MqttHeaders.SENDER,
             MqttHeaders.RETAIN);
@@ -126,10 +127,11 @@ final class Sends {
         MqttMessage message = new MqttMessage(sent.subject(), headers(sent.headers()), sent.payload());
         queue.write(message, outcome -> {
             if (outcome instanceof MqttOutcome.Published(long sequence, boolean duplicate)) {
+                MqttMessage live = local(QueueContext.withSequence(message, sequence));
                 if (reply != null) {
-                    routeAndAnswer(local(message), reply, sequence, duplicate);
+                    routeAndAnswer(live, reply, sequence, duplicate);
                 } else if (!duplicate) {
-                    queue.route(local(message), true, null);
+                    queue.route(live, true, null);
                 }
             } else if (outcome instanceof MqttOutcome.Refused(ApiError error)) {
                 refuse(reply, error);

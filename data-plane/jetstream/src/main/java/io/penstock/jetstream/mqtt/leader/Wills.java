@@ -172,12 +172,20 @@ final class Wills extends QueueTask {
             return;
         }
         MqttMessage live = liveCopy(due, will, message);
-        if (will.qos() == 0 || due.sequence() != 0) {
-            route(due, will, live, will.qos() > 0);
-            return;
+        if (will.qos() == 0) {
+            route(due, will, live, false);
+        } else if (due.sequence() != 0) {
+            route(due, will, QueueContext.withSequence(live, due.sequence()), true);
+        } else {
+            store(due, message, outcome -> {
+                if (outcome instanceof MqttOutcome.Published published) {
+                    route(due, will, QueueContext.withSequence(live, published.sequence()), true);
+                } else {
+                    // A mark that fits no queue still tells leaf links that the will is ours.
+                    route(due, will, with(live, MqttHeaders.QUEUED, "0"), false);
+                }
+            });
         }
-        // A mark that fits no queue still tells leaf links that the will is ours.
-        store(due, message, queued -> route(due, will, queued ? live : with(live, MqttHeaders.QUEUED, "0"), queued));
     }
 
     private MqttMessage liveCopy(MqttDueWill due, Will will, MqttMessage message) {
@@ -186,15 +194,13 @@ final class Wills extends QueueTask {
                 : with(message, "Nats-Msg-Id", "mqtt-" + Long.toHexString(queue.id()) + "-will-" + due.id());
     }
 
-    /** @param done is told whether the queue took the will */
-    private void store(MqttDueWill due, MqttMessage message, Consumer<Boolean> done) {
+    private void store(MqttDueWill due, MqttMessage message, Consumer<MqttOutcome> done) {
         MqttRecord.Message stored = MqttRecord.Message.of(message.subject(), message.headers(), message.payload());
         queue.write(new MqttRecord.QueueWill(due.id(), stored), outcome -> {
-            boolean refused = outcome instanceof MqttOutcome.Refused;
-            if (refused) {
+            if (outcome instanceof MqttOutcome.Refused) {
                 queue.countDropped(MqttDrop.PUBLISH_LIMIT, 1);
             }
-            done.accept(!refused);
+            done.accept(outcome);
         });
     }
 

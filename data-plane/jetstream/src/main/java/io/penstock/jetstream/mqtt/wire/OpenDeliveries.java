@@ -23,7 +23,8 @@ public final class OpenDeliveries {
     public Delivery add(Push.Deliver push) {
         Sent sent = push.sent();
         note(sent, push.qos() == 2 ? Acknowledgement.PUBREC : Acknowledgement.PUBACK);
-        return new Delivery(sent.packetId(), push.qos(), push.duplicate(), sent.sharedFilter(), push.message());
+        return new Delivery(
+                sent.packetId(), sent.sequence(), push.qos(), push.duplicate(), sent.sharedFilter(), push.message());
     }
 
     /** Returns whether to send the PUBREL, which is not so once the client has completed the delivery. */

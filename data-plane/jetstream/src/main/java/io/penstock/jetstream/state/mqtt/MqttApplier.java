@@ -1,6 +1,7 @@
 package io.penstock.jetstream.state.mqtt;
 
 import io.penstock.jetstream.state.mqtt.MqttOutcome.Status;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,12 @@ public final class MqttApplier {
 
     /** Messages that a record checks when it ends a subscription. Cleanup records check the rest. */
     private static final int MAX_SWEPT_PER_RECORD = 16;
+
+    /** The bound that {@link MqttRecord.Subscribe} has always had. Logs hold records that it refused. */
+    private static final int MAX_FILTERS_OF_SUBSCRIBE = 100;
+
+    /** A record with more pairs of removed and remaining filters assumes that they overlap. */
+    private static final int MAX_COMPARED_PAIRS = 4_096;
 
     private final MqttSessionTable table;
     private final long now;
@@ -63,6 +70,14 @@ public final class MqttApplier {
             case MqttRecord.Release release -> release(session, release.packetId());
             case MqttRecord.Subscribe subscribe -> subscribe(session, subscribe);
             case MqttRecord.Unsubscribe unsubscribe -> unsubscribe(session, unsubscribe.filters());
+            case MqttRecord.Change change -> changeSubscriptions(session, change);
+            case MqttRecord.Drained drained -> {
+                List<MqttSubscription> owed = session.ended().stream()
+                        .filter(each -> each.end() > drained.sequence())
+                        .toList();
+                table.subscribe(session, session.subscriptions(), owed);
+                yield Status.DONE;
+            }
             case MqttRecord.Progress progress -> {
                 table.progress(session, progress.steps());
                 yield Status.DONE;
@@ -182,24 +197,68 @@ public final class MqttApplier {
             MqttSubscription old = next.get(wanted.filter());
             next.put(wanted.filter(), wanted.startingAt(old != null && old.qos() > 0 ? old.start() : start));
         }
-        List<MqttSubscription> newGroups = next.values().stream()
-                .filter(each -> each.shared() && table.group(each.filter()) == null)
-                .toList();
-        if (next.size() > MqttSessionState.MAX_FILTERS || newGroups.size() > room(record.maxSessions())) {
-            return Status.LIMIT;
-        }
-        newGroups.forEach(member -> createGroup(member, start));
-        table.subscribe(session, List.copyOf(next.values()));
-        return Status.DONE;
+        return next.size() <= MAX_FILTERS_OF_SUBSCRIBE && replace(session, next, session.ended(), record.maxSessions())
+                ? Status.DONE
+                : Status.LIMIT;
     }
 
     private MqttOutcome unsubscribe(MqttSessionState session, List<String> filters) {
-        List<MqttSubscription> before = session.subscriptions();
         Map<String, MqttSubscription> next = byFilter(session);
         filters.forEach(next::remove);
-        table.subscribe(session, List.copyOf(next.values()));
+        return replace(session, next, session.ended(), 0) ? Status.DONE : Status.LIMIT;
+    }
+
+    private MqttOutcome changeSubscriptions(MqttSessionState session, MqttRecord.Change record) {
+        Map<String, MqttSubscription> before = byFilter(session);
+        Map<String, MqttSubscription> next = byFilter(session);
+        long last = table.lastSequence();
+        for (MqttSubscription wanted : record.added()) {
+            MqttSubscription old = before.get(wanted.filter());
+            boolean continues = old != null && (old.qos() > 0) == (wanted.qos() > 0);
+            next.put(wanted.filter(), wanted.startingAt(continues ? old.start() : last + 1));
+        }
+        record.removed().forEach(next::remove);
+        if (next.equals(before)) {
+            return new MqttOutcome.Changed(0);
+        }
+        boolean compares = (long) record.removed().size() * next.size() <= MAX_COMPARED_PAIRS;
+        List<MqttSubscription> ended = new ArrayList<>(session.ended());
+        for (MqttSubscription old : session.queued()) {
+            if (!old.hasEnded() && session.nextSequence(old) <= last && staysOwed(old, next, compares)) {
+                ended.add(old.endingAt(last));
+            }
+        }
+        boolean fits = Math.max(next.size(), ended.size()) <= MqttSessionState.MAX_FILTERS;
+        return fits && replace(session, next, ended, record.maxSessions())
+                ? new MqttOutcome.Changed(last + 1)
+                : Status.LIMIT;
+    }
+
+    /** The connection has skipped the live copies of the waiting messages, and may still subscribe to their topics. */
+    private static boolean staysOwed(MqttSubscription old, Map<String, MqttSubscription> next, boolean compares) {
+        MqttSubscription now = next.get(old.filter());
+        return now != null
+                ? now.qos() == 0
+                : !compares || next.values().stream().anyMatch(other -> !other.shared() && other.overlaps(old));
+    }
+
+    /** Returns false, and changes nothing, if there is no room for the new shared groups. */
+    private boolean replace(
+            MqttSessionState session,
+            Map<String, MqttSubscription> next,
+            List<MqttSubscription> ended,
+            int maxSessions) {
+        List<MqttSubscription> before = session.subscriptions();
+        List<MqttSubscription> newGroups = next.values().stream()
+                .filter(each -> each.shared() && table.group(each.filter()) == null)
+                .toList();
+        if (newGroups.size() > room(maxSessions)) {
+            return false;
+        }
+        newGroups.forEach(member -> createGroup(member, table.lastSequence() + 1));
+        table.subscribe(session, List.copyOf(next.values()), ended);
         removeEmptyGroups(before);
-        return Status.DONE;
+        return true;
     }
 
     private static Map<String, MqttSubscription> byFilter(MqttSessionState session) {

@@ -76,7 +76,7 @@ public sealed interface MqttRecord {
         }
     }
 
-    /** Adds or replaces subscriptions, all or none. A replaced one keeps its messages unless it falls to QoS 0. */
+    /** {@link Change} below cluster version 10: up to 100 filters, and a fall to QoS 0 drops the waiting messages. */
     record Subscribe(long session, long epoch, List<MqttSubscription> subscriptions, int maxSessions)
             implements OfSession {
         @Override
@@ -87,7 +87,7 @@ public sealed interface MqttRecord {
         }
     }
 
-    /** Removes subscriptions. Messages that are in flight stay. */
+    /** {@link Change} below cluster version 10: only the messages in flight stay. */
     record Unsubscribe(long session, long epoch, List<String> filters) implements OfSession {
         @Override
         public void encode(ByteWriter out) {
@@ -184,6 +184,29 @@ public sealed interface MqttRecord {
         }
     }
 
+    /**
+     * Adds, replaces and removes subscriptions, all or none. A subscription's waiting messages stay owed if it falls to
+     * QoS 0, or if it is removed and overlaps one that remains. Needs cluster version 10.
+     */
+    record Change(long session, long epoch, List<MqttSubscription> added, List<String> removed, int maxSessions)
+            implements OfSession {
+        @Override
+        public void encode(ByteWriter out) {
+            out.u8(15).varint(session).varint(epoch);
+            Lists.encode(out, added, each -> each.encode(out));
+            Lists.encode(out, removed, out::text);
+            out.varint(maxSessions);
+        }
+    }
+
+    /** Forgets the subscriptions that ended at or before a sequence, once all their messages have been sent. */
+    record Drained(long session, long epoch, long sequence) implements OfSession {
+        @Override
+        public void encode(ByteWriter out) {
+            out.u8(16).varint(session).varint(epoch).varint(sequence);
+        }
+    }
+
     static MqttRecord decode(ByteReader in) {
         int code = in.u8();
         return switch (code) {
@@ -204,6 +227,14 @@ public sealed interface MqttRecord {
             case 12 -> new Remove(in.text());
             case 13 -> new Dropped(MqttDrop.of(in.u8()), in.varint());
             case 14 -> new Discard(in.varint());
+            case 15 ->
+                new Change(
+                        in.varint(),
+                        in.varint(),
+                        Lists.decode(in, MqttSubscription::decode),
+                        Lists.decode(in, ByteReader::text),
+                        (int) in.varint());
+            case 16 -> new Drained(in.varint(), in.varint(), in.varint());
             default ->
                 throw new IllegalStateException("MQTT record of unknown kind " + code + ": written by a newer version");
         };

@@ -7,13 +7,15 @@ import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * One session or shared group. It needs the queued messages after its cursor that a subscription covers, and those in
  * flight. Applying a record may replace this object, so keep its id across turns.
  */
 public final class MqttSessionState {
-    public static final int MAX_FILTERS = 100;
+    /** Bounds the subscriptions, and separately the {@link #ended} ones. */
+    public static final int MAX_FILTERS = 1_000;
 
     private static final int FIXED_BYTES = 700;
     private static final int PATTERN_BYTES = 500;
@@ -38,6 +40,7 @@ public final class MqttSessionState {
     int snapshot;
 
     private List<MqttSubscription> subscriptions = List.of();
+    private List<MqttSubscription> ended = List.of();
     private List<MqttSubscription> queued = List.of();
     private SubjectFilter filter;
     private int patterns;
@@ -64,7 +67,7 @@ public final class MqttSessionState {
         inbound = new InboundPublishes(other.inbound);
         cursor = other.cursor;
         lastPacketId = other.lastPacketId;
-        subscribe(other.subscriptions);
+        subscribe(other.all());
     }
 
     /** Never used again in this queue. A clean start gets a new one. */
@@ -100,7 +103,16 @@ public final class MqttSessionState {
         return subscriptions;
     }
 
-    /** The subscriptions that this session's cursor serves. */
+    /** Former subscriptions whose messages may not all have been sent, oldest first. */
+    public List<MqttSubscription> ended() {
+        return ended;
+    }
+
+    private List<MqttSubscription> all() {
+        return Stream.concat(subscriptions.stream(), ended.stream()).toList();
+    }
+
+    /** The subscriptions that this session's cursor serves, including the ended ones. */
     public List<MqttSubscription> queued() {
         return queued;
     }
@@ -172,7 +184,8 @@ public final class MqttSessionState {
     }
 
     void subscribe(List<MqttSubscription> next) {
-        subscriptions = List.copyOf(next);
+        subscriptions = next.stream().filter(each -> !each.hasEnded()).toList();
+        ended = next.stream().filter(MqttSubscription::hasEnded).toList();
         queued = next.stream()
                 .filter(each -> each.qos() > 0 && each.shared() == group)
                 .toList();
@@ -260,7 +273,7 @@ public final class MqttSessionState {
 
     void encode(ByteWriter out) {
         attachment.encode(out.varint(id).text(name).bool(group));
-        Lists.encode(out, subscriptions, each -> each.encode(out));
+        Lists.encode(out, all(), each -> each.encode(out));
         Lists.encodeRows(out.varint(cursor).varint(lastPacketId), inFlight, FLIGHT_WIDTH);
         inbound.encode(out);
     }
@@ -268,7 +281,7 @@ public final class MqttSessionState {
     static MqttSessionState decode(ByteReader in) {
         MqttSessionState session = new MqttSessionState(in.varint(), in.text(), in.bool(), MqttAttachment.decode(in));
         session.subscribe(Lists.decode(in, MqttSubscription::decode));
-        if (session.subscriptions.size() > MAX_FILTERS) {
+        if (Math.max(session.subscriptions.size(), session.ended.size()) > MAX_FILTERS) {
             throw new IllegalArgumentException("a session has more than " + MAX_FILTERS + " filters");
         }
         session.cursor = in.varint();

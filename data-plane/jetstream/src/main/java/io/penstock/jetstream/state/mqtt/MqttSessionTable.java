@@ -16,6 +16,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The sessions, shared groups and due wills of one queue, with their indexes and running totals. {@link MqttApplier}
@@ -26,9 +28,16 @@ public final class MqttSessionTable {
     public static final int MAX_SESSIONS = 100_000;
 
     /** Leaves room for the keys that {@link QueueInterest} derives from ids. */
-    private static final long MAX_ID = 1L << 54;
+    private static final long MAX_ID = 1L << 51;
 
     private static final int DROP_WIDTH = 3;
+
+    /** The part of the queue that a subscription needs. */
+    private record Range(String filter, long start, long end) {
+        static Range of(MqttSubscription subscription) {
+            return new Range(subscription.filter(), subscription.start(), subscription.end());
+        }
+    }
 
     private final SortedPages<String, MqttSessionState> sessions = new SortedPages<>(MqttSessionState::name);
     private final SortedPages<String, MqttSessionState> groups = new SortedPages<>(MqttSessionState::name);
@@ -245,17 +254,18 @@ public final class MqttSessionTable {
         });
     }
 
-    void subscribe(MqttSessionState before, List<MqttSubscription> next) {
+    void subscribe(MqttSessionState before, List<MqttSubscription> open, List<MqttSubscription> ended) {
         edit(before, session -> {
-            Map<String, MqttSubscription> ended = new HashMap<>();
-            session.queued().forEach(each -> ended.put(each.filter(), each));
+            List<MqttSubscription> served = session.queued();
             indexSubscriptions(session, false);
-            session.subscribe(next);
+            session.subscribe(Stream.concat(open.stream(), ended.stream()).toList());
             indexSubscriptions(session, true);
-            for (MqttSubscription each : session.queued()) {
-                ended.computeIfPresent(each.filter(), (_, old) -> old.start() == each.start() ? null : old);
+            Set<Range> kept = session.queued().stream().map(Range::of).collect(Collectors.toSet());
+            for (MqttSubscription each : served) {
+                if (!kept.contains(Range.of(each))) {
+                    sweep.request(Math.min(session.nextSequence(each) - 1, each.end()) + 1);
+                }
             }
-            ended.values().forEach(each -> sweep.request(session.nextSequence(each)));
         });
     }
 

@@ -8,10 +8,22 @@ import java.util.Map;
 
 /** Tells whether any session needs a queued message, without visiting the sessions. It is derived from them. */
 final class QueueInterest {
-    /** @param readers for each subscription with this pattern, the next sequence that it needs and its key */
-    private record Pattern(String text, LongTable readers) {}
+    /**
+     * The open subscriptions with one pattern, or the ended ones.
+     *
+     * @param readers for each subscription, the next sequence that it needs and its key
+     * @param ends for each ended subscription, its end as a distance from the highest sequence; null for open ones
+     */
+    private record Pattern(String text, LongTable readers, LongTable ends) {
+        /** Several ended subscriptions count as one range, which may keep a message until one of them is forgotten. */
+        boolean needs(long sequence) {
+            return readers.get(readers.first(), 0) <= sequence
+                    && (ends == null || sequence <= Long.MAX_VALUE - ends.get(ends.first(), 0));
+        }
+    }
 
-    private final Map<String, Pattern> patterns = new HashMap<>();
+    private final Map<String, Pattern> open = new HashMap<>();
+    private final Map<String, Pattern> ended = new HashMap<>();
     private final FilterIndex<Pattern> index = new FilterIndex<>();
 
     /** For each sequence, how many sessions may have to send it again. */
@@ -21,8 +33,7 @@ final class QueueInterest {
         return inFlight.contains(sequence)
                 || index.anyMatching(
                         subject,
-                        pattern -> pattern.readers.get(pattern.readers.first(), 0) <= sequence
-                                && !MqttSubscription.excludes(pattern.text, subject));
+                        pattern -> pattern.needs(sequence) && !MqttSubscription.excludes(pattern.text, subject));
     }
 
     boolean isInFlight(long sequence) {
@@ -46,15 +57,27 @@ final class QueueInterest {
         long key = firstKey(session);
         for (MqttSubscription subscription : session.queued()) {
             for (String text : subscription.patterns()) {
-                patterns.computeIfAbsent(text, this::create).readers.add(session.nextSequence(subscription), key);
+                Pattern pattern = patterns(subscription).computeIfAbsent(text, _ -> create(text, subscription));
+                pattern.readers.add(session.nextSequence(subscription), key);
+                if (subscription.hasEnded()) {
+                    pattern.ends.add(Long.MAX_VALUE - subscription.end(), key);
+                }
             }
             key++;
         }
     }
 
-    private Pattern create(String text) {
-        Pattern pattern = new Pattern(text, LongTable.ofPairs());
-        index.put(SubjectFilter.of(text), 0, pattern);
+    private Map<String, Pattern> patterns(MqttSubscription subscription) {
+        return subscription.hasEnded() ? ended : open;
+    }
+
+    private static int indexId(MqttSubscription subscription) {
+        return subscription.hasEnded() ? 1 : 0;
+    }
+
+    private Pattern create(String text, MqttSubscription first) {
+        Pattern pattern = new Pattern(text, LongTable.ofPairs(), first.hasEnded() ? LongTable.ofPairs() : null);
+        index.put(SubjectFilter.of(text), indexId(first), pattern);
         return pattern;
     }
 
@@ -62,11 +85,14 @@ final class QueueInterest {
         long key = firstKey(session);
         for (MqttSubscription subscription : session.queued()) {
             for (String text : subscription.patterns()) {
-                LongTable readers = patterns.get(text).readers;
-                readers.remove(readers.add(session.nextSequence(subscription), key));
-                if (readers.isEmpty()) {
-                    patterns.remove(text);
-                    index.remove(SubjectFilter.of(text), 0);
+                Pattern pattern = patterns(subscription).get(text);
+                pattern.readers.remove(pattern.readers.add(session.nextSequence(subscription), key));
+                if (subscription.hasEnded()) {
+                    pattern.ends.remove(pattern.ends.add(Long.MAX_VALUE - subscription.end(), key));
+                }
+                if (pattern.readers.isEmpty()) {
+                    patterns(subscription).remove(text);
+                    index.remove(SubjectFilter.of(text), indexId(subscription));
                 }
             }
             key++;
@@ -80,7 +106,7 @@ final class QueueInterest {
             long next = session.nextSequence(subscription);
             if (next != before) {
                 for (String text : subscription.patterns()) {
-                    LongTable readers = patterns.get(text).readers;
+                    LongTable readers = patterns(subscription).get(text).readers;
                     readers.add(next, key);
                     readers.remove(readers.add(before, key));
                 }
@@ -90,6 +116,6 @@ final class QueueInterest {
     }
 
     private static long firstKey(MqttSessionState session) {
-        return session.id() * MqttSessionState.MAX_FILTERS;
+        return session.id() * 2 * MqttSessionState.MAX_FILTERS;
     }
 }
