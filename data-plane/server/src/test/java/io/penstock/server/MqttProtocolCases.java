@@ -271,9 +271,8 @@ abstract class MqttProtocolCases extends MqttCases {
     }
 
     @Test
-    void refusesAFilterWithASpace() {
-        int refusal = target.version() == V3 ? 0x80 : 0x8F;
-        assertThat(connect().subscribe("living room/+", 0)).isEqualTo(on(Server.MOSQUITTO) ? 0 : refusal);
+    void acceptsAFilterWithASpace() {
+        assertThat(connect().subscribe("living room/+", 0)).isEqualTo(on(Server.NATS) ? 0x80 : 0);
     }
 
     @ParameterizedTest

@@ -24,7 +24,9 @@ import io.penstock.testkit.mqtt.Publish;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -122,10 +124,9 @@ abstract class MqttTenantCases extends MqttCases {
         MqttWireClient client = connect(id("i".repeat(256)));
         assertThat(client.subscribe("f".repeat(1025), 1)).isEqualTo(0x8F);
         subscribed(client, "f".repeat(1024), 1);
-        for (int i = 1; i < 100; i++) {
-            subscribed(client, "bound/" + i, i % 2);
-        }
-        assertThat(client.subscribe("bound/100", 1)).isEqualTo(0x97);
+        List<String> filters =
+                IntStream.range(0, 1_000).mapToObj(i -> "bound/" + i).toList();
+        assertThat(client.subscribe(filters, 1)).containsOnlyOnce(0x97).endsWith(1, 0x97);
     }
 
     @Test

@@ -130,6 +130,49 @@ abstract class MqttVersion5Cases extends MqttCases {
         assertThat(copies).map(Packet::qos).contains(qos);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void retainedAndSharedMessagesHaveTheirSubscriptionsIdentifier(int qos) {
+        MqttWireClient client = connect();
+        client.publish(Publish.of("identified/kept", "m", 1).retained());
+        client.subscribe("identified/kept", qos, 5);
+        assertThat(client.receive().values(Property.SUBSCRIPTION_ID)).containsExactly(5);
+        client.subscribe("$share/g" + qos + "/identified/shared", qos, 6);
+        client.publish("identified/shared", "m", qos);
+        assertThat(client.receive().values(Property.SUBSCRIPTION_ID)).containsExactly(6);
+    }
+
+    @Test
+    void aNoLocalSubscriptionDoesNotRaiseTheQosOfOwnMessages() {
+        MqttWireClient client = subscriber(anyId().with(Property.RECEIVE_MAXIMUM, 1), "own-qos/#", 2 | NO_LOCAL);
+        subscribed(client, "own-qos", 1);
+        for (String payload : List.of("first", "second")) {
+            client.publish("own-qos", payload, 2);
+            assertReceives(client, "own-qos=" + payload + " q1");
+        }
+    }
+
+    @Test
+    void retainAsPublishedHoldsForMessagesQueuedWhileOffline() {
+        subscriber(id("as-published").persistent(), "as-published", 1 | NO_REPLAY | RETAIN_AS_PUBLISHED)
+                .disconnect();
+        connect().publish(Publish.of("as-published", "m", 1).retained());
+        assertReceives(connect(id("as-published").persistent()), "as-published=m q1 retained");
+    }
+
+    @Test
+    void persistentQos2SessionsKeepTheirWindowsOverManyReconnects() {
+        for (int round = 0; round < 25; round++) {
+            MqttWireClient subscriber = subscriber(id("returning").persistent(), "returning", 2 | NO_REPLAY);
+            MqttWireClient publisher = connect(id("returning-publisher").persistent());
+            publisher.publish(Publish.of("returning", "m" + round, 2).retained());
+            assertReceives(subscriber, "returning=m" + round + " q2");
+            publisher.disconnect();
+            subscriber.disconnect();
+        }
+        assertThat(subscriber("returning", 1).receive().payload()).isEqualTo("m24");
+    }
+
     @Test
     void sendsNoMoreThanTheReceiveMaximum() {
         MqttWireClient subscriber = subscriber(anyId().with(Property.RECEIVE_MAXIMUM, 2), "window", 1);

@@ -55,6 +55,7 @@ class MqttWireTest {
                     jetstream: enabled
                     users: [
                       { user: b, password: p }
+                      { user: bridge, password: p, permissions { publish: "bridged.>", subscribe: "bridged.>" } }
                       { user: watched, password: not-for-monitoring }
                       { user: standard, password: p, allowed_connection_types: [STANDARD] }
                     ]
@@ -109,6 +110,20 @@ class MqttWireTest {
     class Tenants extends MqttTenantCases {
         Tenants() {
             super(new Target(Server.OURS, port, V5, "a"), node);
+        }
+    }
+
+    @Nested
+    class Software extends MqttSoftwareCases {
+        Software() {
+            super(new Target(Server.OURS, port, V3, "b"), node);
+        }
+    }
+
+    @Nested
+    class BesideMosquitto extends MqttDifferentialCases {
+        BesideMosquitto() {
+            super(new Target(Server.OURS, port, V5, "b"));
         }
     }
 
@@ -235,6 +250,10 @@ class MqttWireTest {
             assertReceives(atHub, "site/up=m q0");
             atHub.publish("site/down", "m", 1);
             assertReceives(atSite, "site/down=m q0");
+            subscribed(atSite, "$share/my group/site/Living Room", 0);
+            TestingSites.settle(siteClient, hubClient);
+            atHub.publish("site/Living Room", "m", 1);
+            assertReceives(atSite, "site/Living Room=m q0");
 
             atSite.publish("site/down", "unacknowledged", 1);
             int packetId = atSite.expect(PUBLISH).id();

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
+import java.util.List;
 
 /**
  * A blocking MQTT client that sends only what it is told: it neither pings, resends nor reconnects. One thread may read
@@ -83,21 +84,29 @@ public final class MqttWireClient implements AutoCloseable {
      * @param options the QoS, in version 5 with the other subscription option bits
      */
     public int subscribe(String filter, int options) {
-        return subscribe(filter, options, new Fields());
+        return subscribe(List.of(filter), options).getFirst();
     }
 
     public int subscribe(String filter, int options, int subscriptionId) {
-        return subscribe(filter, options, Property.SUBSCRIPTION_ID.write(new Fields(), subscriptionId));
+        sendSubscribe(List.of(filter), options, Property.SUBSCRIPTION_ID.write(new Fields(), subscriptionId));
+        return expect(Packet.Type.SUBACK, lastId).reason();
     }
 
-    private int subscribe(String filter, int options, Fields properties) {
-        send(new Fields()
-                .int16(nextId())
-                .properties(version, properties)
-                .text(filter)
-                .int8(options)
-                .packet(Packet.Type.SUBSCRIBE, 2));
-        return expect(Packet.Type.SUBACK, lastId).reason();
+    /** Subscribes with one packet, and returns a code for each filter. */
+    public List<Integer> subscribe(List<String> filters, int options) {
+        sendSubscribe(filters, options, new Fields());
+        return expect(Packet.Type.SUBACK, lastId).reasons();
+    }
+
+    /** Does not wait for SUBACK. */
+    public void sendSubscribe(String filter, int options) {
+        sendSubscribe(List.of(filter), options, new Fields());
+    }
+
+    private void sendSubscribe(List<String> filters, int options, Fields properties) {
+        Fields packet = new Fields().int16(nextId()).properties(version, properties);
+        filters.forEach(filter -> packet.text(filter).int8(options));
+        send(packet.packet(Packet.Type.SUBSCRIBE, 2));
     }
 
     public int unsubscribe(String filter) {

@@ -48,6 +48,7 @@ public final class Packet {
     private final Type type;
     private final int flags;
     private final List<Map.Entry<Property, Object>> properties = new ArrayList<>();
+    private final List<Integer> reasons = new ArrayList<>(0);
     private int id;
     private int reason;
     private boolean sessionPresent;
@@ -87,7 +88,10 @@ public final class Packet {
             case SUBACK, UNSUBACK -> {
                 id = in.readUnsignedShort();
                 readProperties(version, in);
-                reason = Math.max(0, in.read());
+                while (in.available() > 0) {
+                    reasons.add(in.read());
+                }
+                reason = reasons.isEmpty() ? 0 : reasons.getFirst();
             }
             default -> {
                 if (type == Type.CONNACK) {
@@ -124,6 +128,11 @@ public final class Packet {
     /** Returns the reason code; for SUBACK and UNSUBACK, that of the first filter. */
     public int reason() {
         return reason;
+    }
+
+    /** Returns the codes of a SUBACK or UNSUBACK, one for each filter. */
+    public List<Integer> reasons() {
+        return reasons;
     }
 
     public boolean sessionPresent() {
