@@ -89,6 +89,7 @@ class RealMqttTest extends PlanTest {
         assertThat(session.body().at("/data/0/expires_at").isTextual()).isTrue();
         assertThat(listed(tenant, "retained?topic=a/#&", "topic")).containsExactly("a", "a/ö.1");
         assertThat(listed(tenant, "retained?topic=+&", "qos")).containsExactly("1", "1");
+        assertThat(tenant.api().get(mqtt + "/retained?topic=a/ /b").status()).isEqualTo(400);
         assertThat(tenant.api().delete(mqtt + "/retained?topic=#").status()).isEqualTo(400);
 
         for (String kind : List.of("/sessions?client_id=", "/retained?topic=")) {

@@ -101,6 +101,9 @@ public class MqttRetainedResource {
             @Context UriInfo uri) {
         Window window = paging.window(uri, MAX_PAGE);
         access.require(account, Permission.MESSAGES_READ);
+        if (topic != null && !topic.isBlank() && ("/" + topic + "/").contains("/ /")) {
+            throw ProblemException.invalidQuery("topic", "has a level that is one space; in a URL, write + as %2B");
+        }
         TopicFilter filter = topic == null || topic.isBlank() ? null : parsed(topic, TopicFilter::parse);
         if (new MqttStorage(jetStream, account).info(MqttStreams.RETAINED).isEmpty()) {
             return paging.page(window, List.of(), null);
@@ -154,7 +157,7 @@ public class MqttRetainedResource {
                 : new StreamSubjects.Query(account, MqttStreams.RETAINED, ">", pattern.split("\\*", 2)[0], "");
     }
 
-    /** The topic is not trimmed, because a space at its end may be a {@code +} that was not escaped. */
+    /** The topic is not trimmed, because spaces are part of it. */
     private static <T> T parsed(String topic, Function<String, T> parser) {
         try {
             return parser.apply(topic);
