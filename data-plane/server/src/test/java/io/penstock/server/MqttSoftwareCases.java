@@ -98,7 +98,7 @@ abstract class MqttSoftwareCases extends MqttCases {
     }
 
     @ParameterizedTest
-    @CsvSource({"z2m/Living Room,z2m.Living/%20Room", "tab/a\tb,tab.a/%09b", "star/*/>,star./%2A./%3E"})
+    @CsvSource({"z2m/Living Room,z2m.Living/%20Room", "star/*/>,star./%2A./%3E"})
     void deliversATopicThatASubjectCannotHold(String topic, String subject) throws Exception {
         Connection nats = nats(node, target.user());
         Subscription core = listen(nats, subject);

@@ -7,7 +7,7 @@ import java.util.HexFormat;
 
 /**
  * Maps topics to subjects as nats-server does: a level becomes a token, an empty level {@code /} and a dot {@code //}.
- * A byte that a subject cannot hold becomes an escape such as {@code /%20}: a space, a control character, or a level
+ * A byte that a subject cannot hold becomes an escape such as {@code /%20}: a space, or a level
  * {@code *} or {@code >}. No other topic puts a single slash into a longer token, so the mapping is reversible.
  *
  * <p>Topics are ordinary text. Subjects are strings of wire bytes; see {@link Subjects#toUtf8}.
@@ -15,8 +15,8 @@ import java.util.HexFormat;
 public final class MqttTopics {
     public static final int MAX_TOPIC_BYTES = 1024;
 
-    /** Spaces and control characters in a topic. Their escapes must leave a subject short enough for a leaf link. */
-    public static final int MAX_BLANKS = 128;
+    /** Spaces in a topic. Their escapes must leave a subject short enough for a leaf link. */
+    public static final int MAX_SPACES = 128;
 
     /** A NATS client puts this before a subject to publish on it at QoS 1. */
     public static final String SEND_PREFIX = "$MQTT.send.";
@@ -28,13 +28,13 @@ public final class MqttTopics {
 
     /** Whether a valid topic or filter has a character that becomes an escape. Release 0.3 refuses those. */
     public static boolean needsEscapes(String topic) {
-        return topic.chars().anyMatch(MqttTopics::isBlank)
+        return topic.contains(" ")
                 || Arrays.stream(topic.split("/", -1)).anyMatch(MqttTopics::isSubjectWildcard);
     }
 
     /** The queue group of a whole {@code $share/} filter, in wire bytes. No valid filter has text after a {@code #}. */
     public static String toQueueGroup(String sharedFilter) {
-        return escapeBlanks(Subjects.fromUtf8(sharedFilter), "#");
+        return escapeSpaces(Subjects.fromUtf8(sharedFilter), "#");
     }
 
     /** @throws InvalidTopicException if the topic has wildcards or maps to no subject */
@@ -126,7 +126,7 @@ public final class MqttTopics {
         }
         int value = escaped(subject, at);
         boolean wholeToken = tokenStart && (at + 3 == end || subject[at + 3] == '.');
-        return (value != 0 && isBlank(value)) || (wholeToken && (value == '*' || value == '>'));
+        return value == ' ' || (wholeToken && (value == '*' || value == '>'));
     }
 
     private static boolean isHexDigit(byte b) {
@@ -137,19 +137,15 @@ public final class MqttTopics {
         return HexFormat.fromHexDigit(subject[at + 1]) << 4 | HexFormat.fromHexDigit(subject[at + 2]);
     }
 
-    private static boolean isBlank(int c) {
-        return c <= ' ' || c == 0x7F;
-    }
-
     private static boolean isSubjectWildcard(String level) {
         return level.equals("*") || level.equals(">");
     }
 
-    private static String escapeBlanks(String bytes, String prefix) {
+    private static String escapeSpaces(String bytes, String prefix) {
         StringBuilder escaped = new StringBuilder(bytes.length());
         for (int i = 0; i < bytes.length(); i++) {
             char c = bytes.charAt(i);
-            if (isBlank(c)) {
+            if (c == ' ') {
                 HEX.toHexDigits(escaped.append(prefix), (byte) c);
             } else {
                 escaped.append(c);
@@ -179,16 +175,17 @@ public final class MqttTopics {
         if (bytes.length() > MAX_TOPIC_BYTES) {
             throw new InvalidTopicException("a topic can have at most " + MAX_TOPIC_BYTES + " bytes");
         }
-        if (bytes.indexOf(0) >= 0) {
-            throw new InvalidTopicException("a topic cannot contain the character U+0000");
-        }
-        int blanks = 0;
+        int spaces = 0;
         for (int i = 0; i < bytes.length(); i++) {
-            blanks += isBlank(bytes.charAt(i)) ? 1 : 0;
+            char c = bytes.charAt(i);
+            // MQTT lets a client disconnect at a control character, so such a topic could shut a subscriber out.
+            if (c < ' ' || c == 0x7F) {
+                throw new InvalidTopicException("a topic cannot contain control characters");
+            }
+            spaces += c == ' ' ? 1 : 0;
         }
-        if (blanks > MAX_BLANKS) {
-            throw new InvalidTopicException(
-                    "a topic can have at most " + MAX_BLANKS + " spaces and control characters");
+        if (spaces > MAX_SPACES) {
+            throw new InvalidTopicException("a topic can have at most " + MAX_SPACES + " spaces");
         }
         return bytes;
     }
@@ -198,7 +195,7 @@ public final class MqttTopics {
             return ESCAPE + HEX.toHexDigits((byte) level.charAt(0));
         }
         if (level.indexOf('+') < 0 && level.indexOf('#') < 0) {
-            return level.isEmpty() ? "/" : escapeBlanks(level.replace(".", "//"), ESCAPE);
+            return level.isEmpty() ? "/" : escapeSpaces(level.replace(".", "//"), ESCAPE);
         }
         if (!wildcards) {
             throw new InvalidTopicException("a topic name cannot contain the wildcards + and #");

@@ -22,7 +22,7 @@ class MqttTopicsTest {
     void escapesWhatASubjectCannotHoldAndNothingElse() {
         Map.of(
                         "z2m/Living Room", "z2m.Living/%20Room",
-                        "\t/ /\u007F", "/%09./%20./%7F",
+                        "/ /", "/./%20./",
                         "*/>", "/%2A./%3E",
                         "a*/>>", "a*.>>",
                         ". .", "///%20//",
@@ -31,7 +31,7 @@ class MqttTopicsTest {
                     assertThat(MqttTopics.toSubject(topic)).isEqualTo(subject);
                     assertThat(MqttTopics.toTopic(subject)).isEqualTo(topic);
                 });
-        for (String other : List.of("a/%2F", "a/%23", "a/%00", "a/%2A", "a/%0a", "a/%2")) {
+        for (String other : List.of("a/%2F", "a/%23", "a/%09", "a/%2A", "a/%0a", "a/%2")) {
             assertThat(MqttTopics.toTopic(other)).isEqualTo(other);
         }
         assertThat(MqttTopics.toQueueGroup("$share/my group/a b/#")).isEqualTo("$share/my#20group/a#20b/#");
@@ -70,15 +70,15 @@ class MqttTopicsTest {
     @Test
     void namesWhyAFilterIsRefused() {
         assertThat(TopicFilter.parse("é".repeat(512)).patterns()).hasSize(1);
-        assertThat(TopicFilter.parse(" ".repeat(MqttTopics.MAX_BLANKS)).patterns())
+        assertThat(TopicFilter.parse(" ".repeat(MqttTopics.MAX_SPACES)).patterns())
                 .hasSize(1);
         Map.of(
                         "",
                         "empty",
-                        " ".repeat(MqttTopics.MAX_BLANKS + 1),
+                        " ".repeat(MqttTopics.MAX_SPACES + 1),
                         "128 spaces",
-                        "a\0",
-                        "U+0000",
+                        "a\t",
+                        "control characters",
                         "a+",
                         "whole level",
                         "#/a",
