@@ -100,7 +100,8 @@ class RealConnectorsTest extends ApiTest {
                         "If-Match",
                         "*"));
         assertThat(grant(assignment()).secrets())
-                .isEqualTo(new ConnectorSecrets(null, null, "new", "https://new.test/x", secrets.signingSecret(), null));
+                .isEqualTo(
+                        new ConnectorSecrets(null, null, "new", "https://new.test/x", secrets.signingSecret(), null));
         assertThat(ask(held, right).body()).contains("lease_lost");
 
         var answer = CompletableFuture.supplyAsync(() -> tenant.api().post(path + "/actions/test", Map.of()));

@@ -220,7 +220,8 @@ class DeadLetterSimulationTest {
                         assertThat(message.subject()).as("a first delivery").isIn("S.0", "S.1");
                     }
                     if (message.header("Penstock-Redriven") == null) {
-                        storedAt.put(message.payload(), Long.valueOf(message.reply().split("\\.")[7]));
+                        storedAt.put(
+                                message.payload(), Long.valueOf(message.reply().split("\\.")[7]));
                     }
                     if (byKey) {
                         checkKey(message, pulledAt);

@@ -330,8 +330,7 @@ class SameDataWireTest {
     void leavesTheConsumerOfASourceThatStaysBehind() {
         account.create("S", ",'retention':'interest'");
         account.declare("S", "c", "");
-        account.api(
-                "STREAM.CREATE.ALL", "'name':'ALL','sources':[{'name':'S'}],'max_msgs':1,'discard':'new'");
+        account.api("STREAM.CREATE.ALL", "'name':'ALL','sources':[{'name':'S'}],'max_msgs':1,'discard':'new'");
         await().atMost(PATIENCE).until(() -> account.origin.consumers("S").size() == 2);
         account.publish("S.a", "S.a", "S.a");
         account.ack(fetch(account.origin, "S", "c", 1).get(1L));

@@ -73,7 +73,8 @@ class MqttDeviceWireTest extends MqttCases {
     static void start(@TempDir Path directory) throws Exception {
         identities = new TestingIdentities(directory);
         sites = new TestingSites(directory);
-        node = sites.start(TestingProgram.OURS, "node", """
+        node = sites.start(
+                TestingProgram.OURS, "node", """
                 jetstream { store_dir: "@STORE@" }
                 mqtt { listen: "127.0.0.1:-1" }
                 %s

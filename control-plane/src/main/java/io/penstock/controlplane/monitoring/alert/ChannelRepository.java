@@ -32,7 +32,8 @@ public class ChannelRepository extends TenantRepository<ChannelEntity> {
 
     /** Keeps every control plane from sending to the channel before that time. A longer pause stays. */
     void pause(String id, Instant until) {
-        sql.update("update notification_channel set paused_until = greatest(paused_until, ?2) where id = ?1", id, until);
+        sql.update(
+                "update notification_channel set paused_until = greatest(paused_until, ?2) where id = ?1", id, until);
     }
 
     void resume(String id) {

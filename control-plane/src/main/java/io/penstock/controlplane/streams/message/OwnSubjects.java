@@ -42,7 +42,10 @@ public final class OwnSubjects {
 
     /** A mapping or an import can move any part of a subject to its beginning. */
     private static boolean hasReservedPart(String subject) {
-        return isReserved(subject) || subject.contains("$JS") || subject.contains("$SYS") || subject.contains("_INBOX.");
+        return isReserved(subject)
+                || subject.contains("$JS")
+                || subject.contains("$SYS")
+                || subject.contains("_INBOX.");
     }
 
     private static boolean mayMapToReserved(SubjectMapping mapping, String subject) {

@@ -97,7 +97,8 @@ public class MqttDeadLetterResource {
 
             @Nullable
             @Doc(
-                    value = "One call looks at 100 dead letters. Unless this is null, call again with it as `start_seq`.",
+                    value =
+                            "One call looks at 100 dead letters. Unless this is null, call again with it as `start_seq`.",
                     format = "uint64")
             String nextSeq) {}
 

@@ -158,7 +158,8 @@ class MqttLetters {
             Messaging.Outgoing message =
                     new Messaging.Outgoing(MqttTopics.SEND_PREFIX + subject, headers, letter.payload());
             if (messaging.store(account, message).isEmpty()) {
-                throw ProblemException.of(ErrorCode.UNAVAILABLE, "The MQTT queue has no leader. Try again in a moment.");
+                throw ProblemException.of(
+                        ErrorCode.UNAVAILABLE, "The MQTT queue has no leader. Try again in a moment.");
             }
         } catch (ProblemException problem) {
             if (problem.code() != ErrorCode.BROKER_REJECTED) {
@@ -177,19 +178,26 @@ class MqttLetters {
                 Map.of("messages", sequences.size()),
                 dryRun,
                 () -> Collections.frequency(
-                        Parallel.all(sequences, seq -> dryRun ? read(account, seq).isPresent() : delete(account, seq)),
+                        Parallel.all(
+                                sequences, seq -> dryRun ? read(account, seq).isPresent() : delete(account, seq)),
                         true));
     }
 
     long discardAll(String account, boolean dryRun) {
-        long held = info(account).map(info -> info.at("/state/messages").asLong()).orElse(0L);
+        long held =
+                info(account).map(info -> info.at("/state/messages").asLong()).orElse(0L);
         if (dryRun || held == 0) {
             return held;
         }
-        return audited(account, "discarded", Map.of("messages", held), false, () -> jetStream
-                .call(account, "STREAM.PURGE." + STREAM, JsonNodeFactory.instance.objectNode())
-                .path("purged")
-                .asLong());
+        return audited(
+                account,
+                "discarded",
+                Map.of("messages", held),
+                false,
+                () -> jetStream
+                        .call(account, "STREAM.PURGE." + STREAM, JsonNodeFactory.instance.objectNode())
+                        .path("purged")
+                        .asLong());
     }
 
     /** False when another call has removed it meanwhile. */

@@ -141,8 +141,7 @@ class DraftTest {
         String secret = "whsec_" + "A".repeat(32);
         Settings hook = Draft.of(null, json("""
                 {name: 'n', type: 'webhook_out', stream: 'S', secrets: {signing_secret: '@', second_signing_secret: ' @ '},
-                 webhook: {url: 'https://a.test/x', content_type: ' text/plain; charset=utf-8 '}}""".replace("@", secret)))
-                .unsealed();
+                 webhook: {url: 'https://a.test/x', content_type: ' text/plain; charset=utf-8 '}}""".replace("@", secret))).unsealed();
         assertThat(hook.definition().webhook().contentType()).isEqualTo("text/plain; charset=utf-8");
         assertThat(hook.secrets()).containsKey("second_signing_secret");
         assertThat(Draft.of(hook, json("{secrets: {second_signing_secret: null}}"))

@@ -406,7 +406,9 @@ final class Publishes {
     /** Only a close makes a client of version 3.1.1 try again. It must not repeat what its stream has stored. */
     private boolean closes(Pending pending) {
         return pending.refusal.isUncertain()
-                || (hidesRefusal(pending.qos) && !pending.inStream && pending.refusal.reason() == Reason.QUOTA_EXCEEDED);
+                || (hidesRefusal(pending.qos)
+                        && !pending.inStream
+                        && pending.refusal.reason() == Reason.QUOTA_EXCEEDED);
     }
 
     private void answer(Pending pending) {

@@ -362,7 +362,9 @@ class MqttConnectionTest {
         routeCopies("lowered", "slow.lowered", 4, 6);
         session.listener.deliver(new Delivery(1, 3, 1, false, null, message("slow.lowered")));
         session.listener.deliver(new Delivery(2, 4, 1, false, null, message("slow.lowered")));
-        assertThat(payloads(4)).containsExactlyInAnyOrder("stored", "stored", "5", "6").containsSubsequence("5", "6");
+        assertThat(payloads(4))
+                .containsExactlyInAnyOrder("stored", "stored", "5", "6")
+                .containsSubsequence("5", "6");
     }
 
     @Test

@@ -136,7 +136,8 @@ final class InboundCopy {
             String producer = context.id() + "/" + context.resets() + "@"
                     + context.since().toEpochMilli() + "/" + saved.producer(partition.partition());
             consumer.seek(partition, start);
-            cursors.put(partition, new PartitionCursor(partition.partition(), offsets.subject(partition), producer, start));
+            cursors.put(
+                    partition, new PartitionCursor(partition.partition(), offsets.subject(partition), producer, start));
         }
     }
 

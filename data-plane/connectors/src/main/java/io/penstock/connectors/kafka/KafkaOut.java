@@ -97,17 +97,15 @@ public final class KafkaOut implements Connector {
         ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, kafka.topic());
         ConfigEntry policy;
         try {
-            policy = admin.describeConfigs(List.of(topic))
-                    .all()
-                    .get()
-                    .get(topic)
-                    .get("cleanup.policy");
+            policy =
+                    admin.describeConfigs(List.of(topic)).all().get().get(topic).get("cleanup.policy");
         } catch (ExecutionException unknown) {
             return;
         }
         if (policy != null && String.valueOf(policy.value()).contains("compact")) {
             throw ConnectorException.stall(
-                    Cause.DESTINATION, "The topic is compacted, so it refuses records without a key. Change kafka.key.");
+                    Cause.DESTINATION,
+                    "The topic is compacted, so it refuses records without a key. Change kafka.key.");
         }
     }
 

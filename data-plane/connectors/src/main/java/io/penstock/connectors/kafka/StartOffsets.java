@@ -53,7 +53,8 @@ record StartOffsets(ConnectorContext context, StreamWriter<?> writer, SavedOffse
             long beginning = beginnings.get(partition);
             if (start.getValue() < beginning) {
                 // The saved offset can be some seconds older than the stream.
-                long copied = Math.max(start.getValue(), afterLastStored(partition).orElse(0L));
+                long copied =
+                        Math.max(start.getValue(), afterLastStored(partition).orElse(0L));
                 if (copied < beginning) {
                     deleted.put(partition.partition(), copied);
                 }

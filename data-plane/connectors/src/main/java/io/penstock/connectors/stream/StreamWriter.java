@@ -252,7 +252,8 @@ public final class StreamWriter<T> implements AutoCloseable {
             publish.outcome =
                     new Outcome.Stored<>(publish.token, answer.path("duplicate").asBoolean());
             usualAnswer = answer.has("duplicate") ? usualAnswer : body;
-        } else if (answer.has("seq") && !answer.path("stream").asText(stream.name()).equals(stream.name())) {
+        } else if (answer.has("seq")
+                && !answer.path("stream").asText(stream.name()).equals(stream.name())) {
             checkSubject = true;
             publish.failure = ConnectorException.stall(
                     Cause.STREAM,

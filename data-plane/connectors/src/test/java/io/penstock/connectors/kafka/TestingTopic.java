@@ -128,8 +128,8 @@ public final class TestingTopic implements AutoCloseable {
 
     /** A connector between this topic and the stream of the same name, with the default settings. */
     public Definition definition(ConnectorType type) {
-        Definition.Kafka kafka =
-                new Definition.Kafka(List.of(address), name, null, null, "subject", Definition.Guarantee.EXACTLY_ONCE, null);
+        Definition.Kafka kafka = new Definition.Kafka(
+                List.of(address), name, null, null, "subject", Definition.Guarantee.EXACTLY_ONCE, null);
         return new Definition(
                 type,
                 name,

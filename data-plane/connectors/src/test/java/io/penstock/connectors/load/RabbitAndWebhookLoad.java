@@ -78,7 +78,8 @@ final class RabbitAndWebhookLoad implements AutoCloseable {
                     name,
                     "account",
                     definition,
-                    new ConnectorSecrets("guest", null, null, origin + "/", WebhookSignature.secret(new byte[32]), null));
+                    new ConnectorSecrets(
+                            "guest", null, null, origin + "/", WebhookSignature.secret(new byte[32]), null));
         }
     }
 

@@ -112,7 +112,8 @@ class RabbitTest extends RabbitFixture {
     @Test
     void oddHeaderValuesAndEmptyPropertiesPassBothWays() throws Exception {
         String witness = sendToAnotherExchange(null);
-        Map<String, Object> table = new HashMap<>(Map.of("negative", -1, "float", 1.5f, "list", List.of(Double.MAX_VALUE)));
+        Map<String, Object> table =
+                new HashMap<>(Map.of("negative", -1, "float", 1.5f, "list", List.of(Double.MAX_VALUE)));
         table.put("void", null);
         table.put("", "");
         Date inMillis = Date.from(Instant.ofEpochSecond(1_700_000_000_000L));

@@ -12,7 +12,8 @@ class RedactorTest {
             "-----BEGIN\r\nMIIEvQIBADAN\r\n",
             "Bearer abcdefgh12",
             "https://hooks.test/v1/T0KEN-T0KEN?key=0123456789",
-            "whsec_c2lnbmluZw==", null));
+            "whsec_c2lnbmluZw==",
+            null));
 
     @Test
     void hidesSecretsAndTheirPartsButNotTheHost() {

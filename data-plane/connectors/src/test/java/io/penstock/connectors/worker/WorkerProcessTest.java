@@ -79,7 +79,12 @@ class WorkerProcessTest {
                 "account",
                 definition,
                 new ConnectorSecrets(
-                        null, null, "Bearer " + TOKEN, origin + "/" + TOKEN, WebhookSignature.secret(new byte[32]), null));
+                        null,
+                        null,
+                        "Bearer " + TOKEN,
+                        origin + "/" + TOKEN,
+                        WebhookSignature.secret(new byte[32]),
+                        null));
     }
 
     @AfterEach

@@ -213,8 +213,8 @@ public record Plan(List<StreamMove> moves, List<String> obstacles, List<String> 
                         target.streams().stream()
                                 .filter(other -> StreamConfigs.copies(other, move.name(), true))
                                 .filter(other -> !Marks.isCopyOf(other, move.origin())))
-                .forEach(other -> notes.add(
-                        "%s: %s copies it from the origin, and gets no new messages after the cut-over."
+                .forEach(other ->
+                        notes.add("%s: %s copies it from the origin, and gets no new messages after the cut-over."
                                 .formatted(move.name(), StreamConfigs.name(other))));
     }
 

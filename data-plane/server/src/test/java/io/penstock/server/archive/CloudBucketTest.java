@@ -42,7 +42,8 @@ class CloudBucketTest {
     /** @param role null for fixed keys */
     private S3Objects objects(AwsRole role) {
         String key = role == null ? "fixed" : "";
-        var bucket = new ArchiveSettings.Bucket(s3.endpoint(), "b", "p/", "eu-central-1", key, key, "", role, List.of());
+        var bucket =
+                new ArchiveSettings.Bucket(s3.endpoint(), "b", "p/", "eu-central-1", key, key, "", role, List.of());
         return new S3Objects(bucket, folder, Duration.ofSeconds(30));
     }
 

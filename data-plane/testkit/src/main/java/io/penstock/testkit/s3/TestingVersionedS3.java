@@ -136,8 +136,9 @@ public final class TestingVersionedS3 implements AutoCloseable {
 
     private void list(HttpExchange exchange, Map<String, String> query) throws IOException {
         String prefix = query.getOrDefault("prefix", "");
-        Stream<Version> below =
-                versions.stream().filter(each -> each.key().startsWith(prefix)).sorted(Comparator.comparing(Version::key));
+        Stream<Version> below = versions.stream()
+                .filter(each -> each.key().startsWith(prefix))
+                .sorted(Comparator.comparing(Version::key));
         if (query.containsKey("uploads")) {
             send(exchange, 200, "<ListMultipartUploadsResult/>");
         } else if (!query.containsKey("versions")) {

@@ -28,8 +28,7 @@ public final class MqttTopics {
 
     /** Whether a valid topic or filter has a character that becomes an escape. Release 0.3 refuses those. */
     public static boolean needsEscapes(String topic) {
-        return topic.contains(" ")
-                || Arrays.stream(topic.split("/", -1)).anyMatch(MqttTopics::isSubjectWildcard);
+        return topic.contains(" ") || Arrays.stream(topic.split("/", -1)).anyMatch(MqttTopics::isSubjectWildcard);
     }
 
     /** The queue group of a whole {@code $share/} filter, in wire bytes. No valid filter has text after a {@code #}. */

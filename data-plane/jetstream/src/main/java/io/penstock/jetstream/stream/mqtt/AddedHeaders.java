@@ -25,7 +25,8 @@ public final class AddedHeaders {
 
     /** The id goes last, because the stream recognises a repeated message by it. */
     private static final List<List<String>> STAGES = List.of(
-            FLAGS, Stream.concat(FLAGS.stream(), Stream.of("Nats-Msg-Id: mqtt-")).toList());
+            FLAGS,
+            Stream.concat(FLAGS.stream(), Stream.of("Nats-Msg-Id: mqtt-")).toList());
 
     private AddedHeaders() {}
 

@@ -54,7 +54,8 @@ class CloudBucketTest {
 
     /** Writes an unfinished backup, which no retention keeps. One part is written twice, as after a lost answer. */
     private String begin(Store store, int second) throws IOException {
-        String id = catalog(store).begin(Instant.ofEpochSecond(second), "operator").id();
+        String id =
+                catalog(store).begin(Instant.ofEpochSecond(second), "operator").id();
         for (String part : List.of("one", "one", "two")) {
             store.write(id, part, out -> out.write('x'));
         }
