@@ -31,6 +31,9 @@ public record VersionRange(int lowest, int highest) {
     /** From this version on, nodes compare their stores, recover groups, and name the streams that were deleted. */
     public static final int STORE_CHECKS = 9;
 
+    /** From this version on, nodes compile patterns with lookaround and Avro names outside the specification. */
+    public static final int SCHEMA_SYNTAX = 10;
+
     /** From this version on, nodes know MQTT's records that change subscriptions, and topic filters with escapes. */
     public static final int MQTT_CHANGES = 10;
 

@@ -77,6 +77,10 @@ public final class AccountContext {
         loop.schemaThreads().submit(shared.schemaLane(), job);
     }
 
+    public SchemaThreads.Lane schemaLane() {
+        return shared.schemaLane();
+    }
+
     /** Why the account may not take so much more of the node's memory; null when it may. */
     public ApiError memoryRefusal(long bytes) {
         return isMetering() ? null : shared.memory().refusal(bytes);

@@ -104,6 +104,11 @@ public interface Assignments {
         return false;
     }
 
+    /** Whether the cluster version is 10 or later, so that every node compiles the schemas that this one does. */
+    default boolean clusterKnowsSchemaSyntax() {
+        return false;
+    }
+
     /** Whether every node takes a batch's message once if it arrives both directly and forwarded: cluster version 4. */
     default boolean deduplicatesForwardedBatches() {
         return readsChunkedManifests();

@@ -113,6 +113,11 @@ final class AssignmentView implements Assignments {
     }
 
     @Override
+    public boolean clusterKnowsSchemaSyntax() {
+        return state.clusterVersion() >= VersionRange.SCHEMA_SYNTAX;
+    }
+
+    @Override
     public boolean clusterKnowsMqtt() {
         return state.clusterVersion() >= VersionRange.MQTT;
     }

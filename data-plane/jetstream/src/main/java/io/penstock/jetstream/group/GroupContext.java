@@ -79,6 +79,11 @@ public interface GroupContext {
         return !clustered() || assignments().clusterKnowsSchemas();
     }
 
+    /** Whether every node compiles patterns with lookaround and Avro names outside the specification. */
+    default boolean clusterKnowsSchemaSyntax() {
+        return !clustered() || assignments().clusterKnowsSchemaSyntax();
+    }
+
     /** Whether every node knows MQTT sessions. */
     default boolean clusterKnowsMqtt() {
         return !clustered() || assignments().clusterKnowsMqtt();
