@@ -22,6 +22,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SchemaGateTest {
     private static final String SET = "STREAM.SCHEMAS.SET.S";
     private static final long BUDGET = 64 << 20;
+    private static final long SLICE = SECOND / 100;
+    private static final String LISTS = "{'items':{'type':'integer'}}";
 
     private final TestingNode node = new TestingNode();
 
@@ -138,6 +140,72 @@ class SchemaGateTest {
             node.loop.advance(11 * SECOND);
         }
         assertThat(acks.messages).map(ack -> error(TestingNode.json(ack))).containsExactly(0, 19004);
+    }
+
+    /** Takes about ten turns under {@link #LISTS}. */
+    private static String longList(String last) {
+        return "[" + "1,".repeat(40_000) + last + "]";
+    }
+
+    private void bindLists(String... streams) {
+        create("");
+        set(request(1, ">", Mode.REJECT, LISTS));
+        for (String name : streams) {
+            node.createStream(name, json("'subjects':['" + name + "']"));
+            node.api("STREAM.SCHEMAS.SET." + name, request(1, ">", Mode.REJECT, LISTS));
+        }
+        node.loops.schemaDelayNanos = SLICE;
+    }
+
+    @Test
+    void aLongCheckKeepsItsStreamsOrderAndLetsOthersGoOn() {
+        bindLists("quiet");
+        Inbox acks = node.inbox();
+        List.of("[0]", longList("2"), longList("null"), "[3]").forEach(list -> node.send("s.a", acks.subject, list));
+        node.send("quiet", null, "[4]");
+        node.loop.advance(4 * SLICE);
+        assertThat(Stored.payloads(node.stream("quiet"))).containsExactly("[4]");
+        assertThat(stored()).containsExactly("[0]");
+
+        node.loop.advance(SECOND);
+        assertThat(stored()).containsExactly("[0]", longList("2"), "[3]");
+        assertThat(acks.messages).map(ack -> error(TestingNode.json(ack))).containsExactlyInAnyOrder(0, 0, 0, 19001);
+    }
+
+    @Test
+    void anAccountsLongChecksRunOneAtATimeAndAreCharged() {
+        bindLists("other");
+        long idle = memory().bytes();
+        List.of("s.a", "s.a", "other").forEach(subject -> node.send(subject, null, longList("2")));
+        long most = 0;
+        for (int i = 0; i < 100 && Stored.payloads(node.stream("other")).isEmpty(); i++) {
+            node.loop.advance(SLICE);
+            most = Math.max(most, memory().bytes() - idle);
+        }
+        assertThat(most).isBetween(2L << 20, 4L << 20);
+        assertThat(stored()).hasSize(1);
+
+        // The second message of S is in the middle of its check.
+        node.loop.advance(3 * SLICE);
+        memory().charge(BUDGET);
+        node.loop.advance(SECOND);
+        assertThat(status().toString()).contains(json("'rejected':1"), "share of the server's memory");
+        memory().charge(-BUDGET);
+        node.send("s.a", null, longList("3"));
+        node.loop.advance(SECOND);
+        assertThat(stored()).containsExactly(longList("2"), longList("3"));
+    }
+
+    @Test
+    void aLongCheckEndsWithItsLeader() {
+        bindLists();
+        node.send("s.a", null, longList("2"));
+        node.loop.advance(4 * SLICE);
+        long checking = memory().bytes();
+        node.stream("S").schemaGate().close();
+        node.loop.advance(SLICE);
+        assertThat(checking - memory().bytes()).isGreaterThan(1 << 20);
+        assertThat(status().get("checked").asInt()).isZero();
     }
 
     private JsonNode atomic(String id, String... payloads) {

@@ -16,7 +16,7 @@ class ArchitectureTest {
 
     /** Top first: a package uses only those after it. */
     private static final String[] LAYERS = Stream.of(
-                    ".registry", ".prototext", ".check", ".json", ".avro", ".protobuf", ".format", "")
+                    ".registry", ".prototext", ".check", ".json", ".pattern", ".avro", ".protobuf", ".format", "")
             .map(layer -> "io.penstock.schema" + layer)
             .toArray(String[]::new);
 

@@ -118,6 +118,55 @@ class AvroTest {
     }
 
     @Test
+    void aNamespaceMayHaveHyphensAndLeadingDigits() {
+        Definition schema = avro(record("shop-eu.2024.R", "{'name':'next','type':['null','R']}"));
+        assertThat(check(bound(schema), new byte[] {2, 0})).isEqualTo("valid");
+        assertThat(bound(schema).newSyntax()).startsWith("s v1 has a name outside");
+        assertThat(bound(avro(record("shop.R", ""))).newSyntax()).isNull();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'type':'record','name':'app-deploy','fields':[{'name':'a','type':'int'}]}
+            {'type':'record','name':'R','namespace':'my shop..$1','fields':[{'name':'a','type':'int'}]}
+            {'type':'record','name':'R','aliases':['old-name'],'fields':[{'name':'a','type':'int'}]}
+            {'type':'record','name':'R','fields':[{'name':'1st @field','type':'int'}]}
+            {'type':'enum','name':'E','symbols':['in-stock','N/A']}
+            """)
+    void onlyAnImportMayHaveOtherNames(String text) {
+        assertThatThrownBy(() -> avro(text)).hasMessageContaining("use letters, digits");
+        Definition imported = SchemaParser.parseImported(SchemaType.AVRO, quoted(text), List.of(), Map.of())
+                .definition();
+        assertThat(decode(imported, "02")).isInstanceOf(Decoded.Json.class);
+        assertThat(problems(imported, imported)).isEqualTo("none");
+        assertThat(bound(imported).newSyntax()).isNotNull();
+    }
+
+    @Test
+    void referencesMayRepeatATypeButNotChangeIt() {
+        String money = "{'name':'sum','type':"
+                + record("Money", "{'name':'in','type':{'type':'enum','name':'Currency','symbols':['EUR','USD']}}")
+                + "}";
+        var known = Map.of(
+                1, avro(record("n.Paid", money)),
+                2, avro(record("n.Refunded", money)),
+                3, avro(record("n.Refunded", money.replace("USD", "CHF"))),
+                4, avro(record("n.Refunded", money.replace("'in'", "'of'"))));
+        Function<Integer, Definition> events = id -> parse(
+                SchemaType.AVRO,
+                "['n.Paid','n.Refunded']",
+                known,
+                new Reference("n.Paid", 1),
+                new Reference("n.Refunded", id));
+        var schema = bound(events.apply(2), known, Binding.Framing.PLAIN, null);
+        assertThat(check(schema, new byte[] {2, 2})).isEqualTo("valid");
+        assertThat(check(schema, new byte[] {2, 4})).contains("no such symbol");
+        assertThat(schema.newSyntax()).isNotNull();
+        assertThatThrownBy(() -> events.apply(3)).hasMessageContaining("'n.Currency' is defined differently");
+        assertThatThrownBy(() -> events.apply(4)).hasMessageContaining("'n.Money' is defined differently");
+    }
+
+    @Test
     void comparesASharedRecordOnce() {
         String text = record("R0", "{'name':'v','type':'long'}");
         for (int i = 1; i < 18; i++) {

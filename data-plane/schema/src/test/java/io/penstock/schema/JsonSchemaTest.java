@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.penstock.schema.check.CompiledBundle;
 import io.penstock.schema.format.Budget;
 import io.penstock.schema.format.JsonTrees;
+import io.penstock.schema.registry.SchemaParser;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntFunction;
@@ -74,7 +75,9 @@ class JsonSchemaTest {
             'type' 'string' | not JSON
             'title':'again' | appears twice
             'required':['a','a'] | the items must be unique
-            'pattern':'(?=a)' | lookahead
+            'pattern':'(?i)a' | inline flags
+            'pattern':'(a)\\\\1' | backreferences
+            'pattern':'(?=a' | missing closing )
             'pattern':'(a' | missing closing )
             'pattern':'((a{999}){999}){999}' | repeats expanded
             '$ref':'#/definitions/missing' | cannot be resolved
@@ -120,6 +123,69 @@ class JsonSchemaTest {
                 }
             }
         }
+    }
+
+    @Test
+    void aTaggedUnionGetsTheVerdictOfTryingEachBranch() {
+        List<String> unions = List.of(
+                "[{'const':'a'},{'enum':['b'],'maxLength':0}]",
+                "[{'const':'a'},{'const':'a'}]",
+                "[{'const':'a'},{'type':'string'}]",
+                "[{'properties':{'t':{'const':'a'},'n':{'type':'null'}}},{'properties':{'t':{'const':'b'}}}]",
+                "[{'$ref':'#/definitions/a'},{'properties':{'t':{'const':'b'}},'required':['n']}]",
+                "[{'$ref':'#/definitions/any','const':'a'},{'const':'b'}]");
+        for (String keyword : List.of("anyOf", "oneOf")) {
+            for (String branches : unions) {
+                String schema = "{'definitions':{'any':{},'a':{'properties':{'t':{'const':'a'}}}},'%s':%s}";
+                CompiledBundle tagged = bound(json(schema.formatted(keyword, branches)));
+                CompiledBundle tried = bound(json(schema.formatted(keyword, "[false," + branches.substring(1))));
+                for (String value :
+                        "'a' 'b' 'c' 1 {} {'t':'a'} {'t':'a','n':1} {'t':'b'} {'t':'c'} {'t':1}".split(" ", -1)) {
+                    assertThat(check(tagged, value).equals("valid"))
+                            .as("%s under %s %s", value, keyword, branches)
+                            .isEqualTo(check(tried, value).equals("valid"));
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'prefixItems':[{'type':'number'}]} | ['north'] | prefixItems at $ is not checked, because a schema without $schema is draft 7.
+            {'allOf':[{'unevaluatedProperties':false}]} | {'a':1} | unevaluatedProperties at $.allOf[0] is not
+            {'dependentRequired':{'a':['b']}} | {'a':1} | dependentRequired at $ is not
+            {'definitions':{'n':{}},'items':{'$ref':'#/definitions/n','minimum':2}} | [1] | minimum beside $ref at $.items is not
+            """)
+    void warnsOfAKeywordThatItsDraftIgnores(String schema, String payload, String warning) {
+        assertThat(check(bound(json(schema)), payload)).isEqualTo("valid");
+        assertThat(warnings(schema)).singleElement().asString().startsWith(warning);
+        String declared = "{" + DRAFT_2020 + "," + schema.substring(1);
+        assertThat(check(bound(json(declared)), payload)).startsWith("schema violation");
+        assertThat(warnings(declared)).isEmpty();
+    }
+
+    @Test
+    void warnsByTheDeclaredDraftAndNotOfData() {
+        assertThat(warnings("{'$schema':'http://json-schema.org/draft-04/schema#','const':1}"))
+                .singleElement()
+                .asString()
+                .startsWith("const at $ is not checked, because the schema is draft 4.");
+        assertThat(warnings("{'properties':{'prefixItems':{}},'default':{'prefixItems':[]}}"))
+                .isEmpty();
+    }
+
+    private static List<String> warnings(String schema) {
+        return SchemaParser.warnings(SchemaType.JSON, Samples.quoted(schema));
+    }
+
+    @Test
+    void comparesASchemaThatRefersToItsRootFromADefinition() {
+        String text = "{" + DRAFT_2020 + ",'$defs':{'P':{'properties':{'service':{'$ref':'#'}}}},"
+                + "'type':%s,'properties':{'permission':{'$ref':'#/$defs/P'}}}";
+        Definition narrow = json(text.formatted("'object'"));
+        Definition wide = json(text.formatted("['object','null']"));
+        assertThat(problems(wide, narrow, Map.of())).isEqualTo("none");
+        assertThat(problems(narrow, wide, Map.of())).contains("null");
     }
 
     @Test
@@ -204,8 +270,7 @@ class JsonSchemaTest {
         Map<Integer, IntFunction<String>> edges = Map.of(
                 Budget.MAX_LEVELS, n -> "[".repeat(n) + "]".repeat(n),
                 JsonTrees.MAX_DIGITS, "9"::repeat,
-                JsonTrees.MAX_EXPONENT, n -> "1e" + n,
-                JsonTrees.MAX_TOKENS, n -> "[" + "1,".repeat(n - 3) + "1]");
+                JsonTrees.MAX_EXPONENT, n -> "1e" + n);
         edges.forEach((bound, payload) -> {
             assertThat(check(any, payload.apply(bound))).isEqualTo("valid");
             assertThat(check(any, payload.apply(bound + 1))).startsWith(COSTLY);

@@ -5,6 +5,7 @@ import static io.penstock.schema.Samples.check;
 import static io.penstock.schema.Samples.parse;
 import static io.penstock.schema.Samples.problems;
 import static io.penstock.schema.Samples.quoted;
+import static io.penstock.schema.Samples.resource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -21,9 +22,6 @@ import io.penstock.schema.protobuf.ProtoLinker;
 import io.penstock.schema.registry.ParsedSchema;
 import io.penstock.schema.registry.SchemaParser;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -45,14 +43,6 @@ class ProtobufTest {
 
     private static ParsedSchema order(String text, int money) {
         return SchemaParser.parse(SchemaType.PROTOBUF, text, List.of(new Reference("money.proto", money)), KNOWN);
-    }
-
-    private static String resource(String name) {
-        try (InputStream in = ProtobufTest.class.getResourceAsStream("/" + name)) {
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     @Test
@@ -85,6 +75,32 @@ class ProtobufTest {
     }
 
     @Test
+    void dropsCustomOptionsButNotTextThatLooksLikeThem() {
+        String text = """
+                /*
+                  An event
+
+                  with a gap in its comment */
+                message M { optional string a = 1 [%s default = ', (b) = 2']; }
+                service S { rpc option(M) returns (M); }
+                """;
+        Definition plain = proto(text.formatted(""));
+        assertThat(proto(text.formatted("(a).b.(.c.d) = { e: '}' [f.g] { h: -inf } },\n(i) = 'j' 'k',")))
+                .isEqualTo(plain);
+        assertThat(first(plain).findFieldByNumber(1).getDefaultValue()).isEqualTo(", (b) = 2");
+        assertThatThrownBy(() -> proto("option (a) = {\n\n};\nmessage M { optional Nope a = 1; }"))
+                .hasMessageStartingWith("line 4: ");
+    }
+
+    @Test
+    void onlyTheVariantTypeNeedsUpgradedNodes() {
+        assertThat(bound(proto("import 'confluent/type/variant.proto'; message M {}")).newSyntax())
+                .isEqualTo("s v1 has an import of confluent/type/variant.proto");
+        assertThat(bound(proto("import 'confluent/type/decimal.proto'; message M {}")).newSyntax())
+                .isNull();
+    }
+
+    @Test
     void standardImportsNeedNoReference() {
         Definition schema = proto("""
                 syntax = 'proto3';
@@ -107,6 +123,8 @@ class ProtobufTest {
             import 'other.proto'; | needs a reference
             /* message M {} | not closed
             message M { | end of file
+            option (a) = 1 message M { int32 a = 1; } | expected ';'
+            message M { oneof _a { optional int32 a = 1; } } | expected '='
             """)
     void reportsAMistakeWithItsLine(String mistake, String expected) {
         assertThatThrownBy(() -> proto("syntax = 'proto3'; /* one\r\ntwo */\r\n" + mistake))
@@ -154,8 +172,7 @@ class ProtobufTest {
         CompiledBundle schema = bound(proto("message M { required E e = 1; } enum E { A = 8; }"));
         assertThat(check(schema, "")).endsWith("required field 'e' is missing");
         assertThat(check(schema, "\b\1")).endsWith("no such value");
-        assertThat(check(schema, "\b\b".repeat(Budget.MAX_MESSAGE_STEPS))).isEqualTo("valid");
-        assertThat(check(schema, "\b\b".repeat(Budget.MAX_MESSAGE_STEPS + 1))).contains("too costly");
+        assertThat(check(schema, "\b\b".repeat(4 << 20))).isEqualTo("valid");
     }
 
     @Test

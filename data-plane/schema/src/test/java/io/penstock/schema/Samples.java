@@ -2,8 +2,12 @@ package io.penstock.schema;
 
 import io.penstock.schema.Binding.Framing;
 import io.penstock.schema.check.CompiledBundle;
+import io.penstock.schema.check.MessageCheck;
 import io.penstock.schema.registry.Compatibility;
 import io.penstock.schema.registry.SchemaParser;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +20,14 @@ final class Samples {
 
     static String quoted(String text) {
         return text.replace('\'', '"');
+    }
+
+    static String resource(String name) {
+        try (InputStream in = Samples.class.getResourceAsStream("/" + name)) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static Definition parse(SchemaType type, String text) {
@@ -50,7 +62,12 @@ final class Samples {
         return check(bundle, quoted(json).getBytes(StandardCharsets.UTF_8));
     }
 
-    static String describe(Verdict verdict) {
+    /** Runs a check to its end. */
+    static String describe(MessageCheck check) {
+        Verdict verdict = null;
+        while (verdict == null) {
+            verdict = check.nextTurn();
+        }
         return verdict instanceof Verdict.Invalid invalid ? invalid.description() : "valid";
     }
 

@@ -8,7 +8,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Shares the threads that compile and check schemas. An account holds one thread at a time, and the account that has
- * used least time goes next. One check or compilation can far outlast a slice, so as many threads again are reserved for
+ * used least time goes next. One compilation can far outlast a slice, so as many threads again are reserved for
  * accounts that use little time. Thread-safe.
  */
 public final class SchemaThreads {
@@ -38,6 +38,20 @@ public final class SchemaThreads {
         private long usedNanos;
         private long ticket;
         private long debtEndsAt = Long.MIN_VALUE;
+
+        /** Only the lane's jobs use this, and they never run at the same time. */
+        private boolean inLongCheck;
+
+        /** Returns false while another job of this lane has a check of several turns under way. */
+        public boolean beginLongCheck() {
+            boolean free = !inLongCheck;
+            inLongCheck = true;
+            return free;
+        }
+
+        public void endLongCheck() {
+            inLongCheck = false;
+        }
     }
 
     private final Executor threads;

@@ -10,6 +10,7 @@ import io.penstock.schema.format.Budget;
 import io.penstock.schema.format.JsonSource;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.NameValidator;
 import org.apache.avro.Schema;
@@ -30,16 +32,20 @@ public final class AvroParser {
     private static final int OBJECT_STEPS = 16;
     private static final String HAS_DEFAULT = "hasDefault";
     private static final String UNFIT_DEFAULT = "unfitDefault";
+    private static final Pattern NAMESPACE_PART = Pattern.compile("[\\p{L}\\p{Nd}_-]+");
     private static final Set<String> PRIMITIVES =
             Set.of("null", "boolean", "int", "long", "float", "double", "bytes", "string");
 
     /** A schema, and its JSON with full names and primitives in their short form. */
-    public record Parsed(Schema schema, JsonNode normalised) {}
+    private record Parsed(Schema schema, JsonNode normalised) {}
 
-    /** What becomes of a default that does not fit its field's type. Other registries hold such schemas. */
-    public enum UnfitDefaults {
-        REFUSE,
-        IGNORE
+    /** @param irregular whether it breaks Avro's rules for names, or repeats a type of one of its references */
+    public record Result(Schema schema, JsonNode normalised, boolean irregular) {}
+
+    public enum Rules {
+        NEW,
+        /** Also accepts what other registries hold: any name, and a default that does not fit its field's type. */
+        IMPORTED
     }
 
     private record Default(Schema.Field field, JsonNode declaration) {}
@@ -47,36 +53,57 @@ public final class AvroParser {
     private final JsonSource source;
     private final Map<String, Schema> named;
     private final Budget budget;
+    private final Rules rules;
     private final List<Default> defaults = new ArrayList<>();
+    private final Set<String> definedHere = new HashSet<>();
 
-    private AvroParser(JsonSource source, Map<String, Schema> named, Budget budget) {
+    /** The types of earlier files that this one defines again, with their new declarations. */
+    private final List<Repeated> repeated = new ArrayList<>();
+
+    private boolean irregular;
+
+    private record Repeated(Schema earlier, JsonNode declaration) {}
+
+    private AvroParser(JsonSource source, Map<String, Schema> named, Budget budget, Rules rules) {
         this.source = source;
         this.named = named;
         this.budget = budget;
+        this.rules = rules;
     }
 
     /** Reads a schema that is registered already. */
-    public static Parsed parse(JsonSource source, Map<String, Definition> imports, Budget budget) {
-        return parse(source, imports, budget, UnfitDefaults.IGNORE);
+    public static Result parse(JsonSource source, Map<String, Definition> imports, Budget budget) {
+        return parse(source, imports, budget, Rules.IMPORTED);
     }
 
-    public static Parsed parse(JsonSource source, Map<String, Definition> imports, Budget budget, UnfitDefaults unfit) {
-        Map<String, Schema> named = new HashMap<>();
-        for (Definition imported : new LinkedHashSet<>(imports.values())) {
-            new AvroParser(JsonSource.read(imported.content(), budget), named, budget).file(UnfitDefaults.IGNORE);
+    @SuppressWarnings("deprecation") // Avro has no other way to relax names outside its own parser.
+    public static Result parse(JsonSource source, Map<String, Definition> imports, Budget budget, Rules rules) {
+        // Avro's constructors take their rule for names from the thread. This parser checks names itself.
+        NameValidator before = Schema.getNameValidator();
+        Schema.setNameValidator(NameValidator.NO_VALIDATION);
+        try {
+            Map<String, Schema> named = new HashMap<>();
+            boolean irregular = false;
+            for (Definition imported : new LinkedHashSet<>(imports.values())) {
+                JsonSource text = JsonSource.read(imported.content(), budget);
+                irregular |= new AvroParser(text, named, budget, Rules.IMPORTED).file().irregular;
+            }
+            Result own = new AvroParser(source, named, budget, rules).file();
+            return new Result(own.schema, own.normalised, irregular || own.irregular);
+        } finally {
+            Schema.setNameValidator(before);
         }
-        return new AvroParser(source, named, budget).file(unfit);
     }
 
     static boolean hasDefault(Schema.Field field) {
         return field.getProp(HAS_DEFAULT) != null && field.getProp(UNFIT_DEFAULT) == null;
     }
 
-    private Parsed file(UnfitDefaults unfit) {
+    private Result file() {
         Parsed parsed = type(source.root(), source.root(), "");
         for (Default given : defaults) {
             if (!fits(given.field.schema(), given.declaration.get("default"), 0)) {
-                if (unfit == UnfitDefaults.REFUSE) {
+                if (rules == Rules.NEW) {
                     throw source.mistake(
                             given.declaration,
                             "the default of field '" + given.field.name() + "' does not fit its type");
@@ -84,7 +111,35 @@ public final class AvroParser {
                 given.field.addProp(UNFIT_DEFAULT, "true");
             }
         }
-        return parsed;
+        for (Repeated one : repeated) {
+            String name = one.earlier.getFullName();
+            if (!outline(one.earlier).equals(outline(named.get(name)))) {
+                throw source.mistake(one.declaration, "type '" + name + "' is defined differently in a reference");
+            }
+        }
+        return new Result(parsed.schema, parsed.normalised, irregular || !repeated.isEmpty());
+    }
+
+    /** Returns what decides a named type's encoding. The named types within it are compared on their own. */
+    private List<?> outline(Schema type) {
+        return switch (type.getType()) {
+            case RECORD ->
+                type.getFields().stream()
+                        .map(field -> List.of(field.name(), use(field.schema())))
+                        .toList();
+            case ENUM -> List.of(type.getType(), type.getEnumSymbols());
+            default -> List.of(type.getFixedSize(), use(type));
+        };
+    }
+
+    private List<?> use(Schema type) {
+        budget.spend(2);
+        return switch (type.getType()) {
+            case ARRAY -> List.of(type.getType(), use(type.getElementType()));
+            case MAP -> List.of(type.getType(), use(type.getValueType()));
+            case UNION -> type.getTypes().stream().map(this::use).toList();
+            default -> List.of(type.getFullName(), String.valueOf(type.getObjectProp(AvroType.DECIMAL_SCALE)));
+        };
     }
 
     private Parsed type(JsonNode node, JsonNode parent, String namespace) {
@@ -135,7 +190,7 @@ public final class AvroParser {
                                 name(node, out, namespace),
                                 null,
                                 null,
-                                texts(node, "symbols"),
+                                symbols(node),
                                 node.path("default").textValue()));
             case "fixed" -> define(node, Schema.createFixed(name(node, out, namespace), null, null, size(node)));
             case "array" -> Schema.createArray(member(node, out, "items", namespace));
@@ -177,20 +232,33 @@ public final class AvroParser {
     }
 
     private Schema define(JsonNode node, Schema schema) {
-        if (named.put(schema.getFullName(), schema) != null) {
+        if (!definedHere.add(schema.getFullName())) {
             throw source.mistake(node, "type '" + schema.getFullName() + "' is defined twice");
+        }
+        Schema earlier = named.put(schema.getFullName(), schema);
+        if (earlier != null) {
+            repeated.add(new Repeated(earlier, node));
         }
         budget.spendBytes(
                 4L * schema.getFullName().length() * (1 + node.path("aliases").size()));
-        aliases(node).forEach(schema::addAlias);
+        for (String alias : aliases(node)) {
+            identifier(node, alias.substring(alias.lastIndexOf('.') + 1));
+            schema.addAlias(alias);
+        }
         return schema;
     }
 
     private String name(JsonNode node, ObjectNode out, String enclosing) {
         String name = qualified(text(node, "name"), node.hasNonNull("namespace") ? text(node, "namespace") : enclosing);
-        for (String part : name.split("\\.", -1)) {
-            identifier(node, part);
+        String[] parts = name.split("\\.", -1);
+        for (int i = 0; i < parts.length - 1; i++) {
+            // Avro's Java library does not check namespaces, and Debezium derives them from topic names.
+            irregular |= !isName(parts[i]);
+            if (rules == Rules.NEW && !NAMESPACE_PART.matcher(parts[i]).matches()) {
+                throw source.mistake(node, "'" + parts[i] + "' is not part of a namespace: use letters, digits, _ and -");
+            }
         }
+        identifier(node, parts[parts.length - 1]);
         out.put("name", shortEnough(node, name)).remove("namespace");
         if (!name.contains(".") && !enclosing.isEmpty()) {
             out.put("namespace", "");
@@ -203,10 +271,23 @@ public final class AvroParser {
     }
 
     private String identifier(JsonNode at, String name) {
-        if (!NameValidator.UTF_VALIDATOR.validate(name).isOK()) {
-            throw source.mistake(at, "'" + name + "' is not a name: use letters, digits and _, and no digit first");
+        if (!isName(name)) {
+            if (rules == Rules.NEW || name.isEmpty()) {
+                throw source.mistake(at, "'" + name + "' is not a name: use letters, digits and _, and no digit first");
+            }
+            irregular = true;
         }
         return name;
+    }
+
+    private static boolean isName(String name) {
+        return NameValidator.UTF_VALIDATOR.validate(name).isOK();
+    }
+
+    private List<String> symbols(JsonNode node) {
+        return texts(node, "symbols").stream()
+                .map(symbol -> identifier(node, symbol))
+                .toList();
     }
 
     private Schema member(JsonNode node, ObjectNode out, String key, String namespace) {

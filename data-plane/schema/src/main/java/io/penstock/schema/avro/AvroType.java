@@ -24,6 +24,22 @@ public final class AvroType implements PayloadType {
         this.root = root;
     }
 
+    /** Confluent's serializers write a schema of plain {@code bytes} without its length. */
+    public PayloadType underConfluentFraming() {
+        if (root.getType() != Schema.Type.BYTES) {
+            return this;
+        }
+        return new PayloadType() {
+            @Override
+            public void check(Input payload, Budget budget) {}
+
+            @Override
+            public void writeJson(Input payload, Budget budget, JsonGenerator out) throws IOException {
+                writeBytes(root, payload.copy(), out);
+            }
+        };
+    }
+
     @Override
     public void check(Input payload, Budget budget) {
         check(root, payload, budget, 0);

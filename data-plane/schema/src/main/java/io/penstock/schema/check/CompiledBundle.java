@@ -79,11 +79,18 @@ public final class CompiledBundle {
 
     private final Bundle bundle;
     private final long memoryBytes;
+    private final String newSyntax;
     private final Map<String, Choices> byFilter = new HashMap<>();
 
     private CompiledBundle(Bundle bundle, Map<Integer, CompiledSchema> compiled, long memoryBytes) {
         this.bundle = bundle;
         this.memoryBytes = memoryBytes;
+        newSyntax = bundle.versions().stream()
+                .filter(version -> compiled.get(version.id()).newSyntax() != null)
+                .map(version -> version.name() + " v" + version.version() + " has "
+                        + compiled.get(version.id()).newSyntax())
+                .findFirst()
+                .orElse(null);
         Map<String, Map<Integer, Entry>> byName = new HashMap<>();
         for (Version version : bundle.versions()) {
             byName.computeIfAbsent(version.name(), _ -> new HashMap<>())
@@ -157,12 +164,21 @@ public final class CompiledBundle {
         return memoryBytes;
     }
 
+    /** Names a version that nodes of release 0.3.0 cannot compile, with the reason, or returns null. */
+    public String newSyntax() {
+        return newSyntax;
+    }
+
     /**
-     * Checks a payload under one of this bundle's bindings, whatever its mode.
+     * Prepares the check of a payload under one of this bundle's bindings, whatever its mode.
      *
      * @param idHeader the value of {@link Binding#ID_HEADER}, or null
      */
-    public Verdict check(Binding binding, String idHeader, byte[] payload, int offset, int length) {
+    public MessageCheck check(Binding binding, String idHeader, byte[] payload, int offset, int length) {
+        return new MessageCheck(length, budget -> check(binding, idHeader, payload, offset, length, budget));
+    }
+
+    private Verdict check(Binding binding, String idHeader, byte[] payload, int offset, int length, Budget budget) {
         Choices choices = byFilter.get(binding.filter());
         Entry entry = choices.byDefault;
         boolean framed = binding.framing() == Framing.CONFLUENT;
@@ -175,9 +191,7 @@ public final class CompiledBundle {
         }
         try {
             Input input = new Input(payload, offset, length);
-            entry.schema
-                    .open(binding.framing(), binding.messageType(), input)
-                    .check(input, new Budget(Budget.MAX_MESSAGE_STEPS));
+            entry.schema.open(binding.framing(), binding.messageType(), input).check(input, budget);
             return Verdict.VALID;
         } catch (Mismatch e) {
             boolean wrongFraming = !framed && choices.byId.containsKey(SchemaIds.ofPayload(payload, offset, length));

@@ -13,6 +13,7 @@ import io.penstock.schema.format.JsonSource;
 import io.penstock.schema.format.Mismatch;
 import io.penstock.schema.format.PayloadType;
 import io.penstock.schema.json.JsonCompiler;
+import io.penstock.schema.json.JsonType;
 import io.penstock.schema.protobuf.ProtoFile;
 import io.penstock.schema.protobuf.ProtoLinker;
 import java.io.IOException;
@@ -26,12 +27,15 @@ public final class CompiledSchema {
     private static final int BASE_STEPS = 32;
     private static final JsonFactory JSON = new JsonFactory();
 
-    /** Chooses what the rest of a payload must be. Only a Protobuf file offers a choice. */
+    /** Chooses what the rest of a payload must be. */
     private interface Selector {
         PayloadType select(Framing framing, String messageType, Input payload);
     }
 
+    private record Form(Selector selector, String newSyntax) {}
+
     private final SchemaType type;
+    private final String newSyntax;
     private final Selector selector;
     private final long memoryBytes;
 
@@ -41,13 +45,13 @@ public final class CompiledSchema {
         budget.spendBytes(definition.bytesWith(imports));
         String content = definition.content();
         type = definition.type();
-        selector = switch (type) {
-            case AVRO ->
-                only(new AvroType(AvroParser.parse(JsonSource.read(content, budget), imports, budget)
-                        .schema()));
-            case JSON -> only(JsonCompiler.compile(JsonSource.read(content, budget), imports, budget));
-            case PROTOBUF -> among(new ProtoFile(new ProtoLinker(imports, budget).link(content), budget));
+        Form form = switch (type) {
+            case AVRO -> avro(AvroParser.parse(JsonSource.read(content, budget), imports, budget));
+            case JSON -> json(JsonCompiler.compile(JsonSource.read(content, budget), imports, budget));
+            case PROTOBUF -> protobuf(new ProtoLinker(imports, budget), content, budget);
         };
+        selector = form.selector;
+        newSyntax = form.newSyntax;
         memoryBytes = budget.used() * Budget.STEP_BYTES;
     }
 
@@ -56,8 +60,22 @@ public final class CompiledSchema {
         return Budget.bounded("compile", () -> new CompiledSchema(definition, definition.imports(known)));
     }
 
-    private static Selector only(PayloadType type) {
-        return (_, _, _) -> type;
+    private static Form avro(AvroParser.Result parsed) {
+        AvroType plain = new AvroType(parsed.schema());
+        PayloadType framed = plain.underConfluentFraming();
+        return new Form(
+                (framing, _, _) -> framing == Framing.CONFLUENT ? framed : plain,
+                parsed.irregular() ? "a name outside Avro's rules or a type that its references repeat" : null);
+    }
+
+    private static Form json(JsonType type) {
+        return new Form(
+                (_, _, _) -> type, type.hasPatternBeyondRe2() ? "a pattern with lookaround or emoji properties" : null);
+    }
+
+    private static Form protobuf(ProtoLinker linker, String content, Budget budget) {
+        ProtoFile file = new ProtoFile(linker.link(content), budget);
+        return new Form(among(file), linker.usesStandardVariant() ? "an import of " + ProtoLinker.VARIANT_FILE : null);
     }
 
     private static Selector among(ProtoFile file) {
@@ -82,6 +100,11 @@ public final class CompiledSchema {
         return memoryBytes;
     }
 
+    /** Describes what nodes of release 0.3.0 cannot compile in this schema, or returns null. */
+    String newSyntax() {
+        return newSyntax;
+    }
+
     /** Consumes the payload's framing. */
     PayloadType open(Framing framing, String messageType, Input payload) {
         if (framing == Framing.CONFLUENT) {
@@ -96,7 +119,7 @@ public final class CompiledSchema {
         try {
             PayloadType chosen = open(framing, messageType, input);
             JsonGenerator out = JSON.createGenerator(text);
-            chosen.writeJson(input, new Budget(Budget.MAX_MESSAGE_STEPS), out);
+            chosen.writeJson(input, new Budget(Budget.MESSAGE_STEPS), out);
             out.close();
             return new Decoded.Json(text.written.toString(), chosen.messageType());
         } catch (Mismatch e) {

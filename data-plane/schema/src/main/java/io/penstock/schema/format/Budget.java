@@ -5,7 +5,14 @@ import java.util.function.Supplier;
 
 /** Counts the steps of one piece of work, because a thread cannot be stopped from outside. Not thread-safe. */
 public final class Budget {
-    public static final int MAX_MESSAGE_STEPS = 200_000;
+    /** The steps for decoding a message, and those that every check has before its payload's size counts. */
+    public static final int MESSAGE_STEPS = 200_000;
+
+    public static final int STEPS_PER_PAYLOAD_BYTE = 64;
+
+    /** A message's check pauses after this many steps. */
+    public static final int TURN_STEPS = 20_000;
+
     public static final int MAX_COMPILE_STEPS = 500_000;
     public static final int MAX_LEVELS = 64;
 
@@ -22,10 +29,26 @@ public final class Budget {
     }
 
     private final long limit;
+
+    /** Null for work that runs to its end. */
+    private final Runnable pause;
+
     private long used;
+    private long turnSteps;
+    private long keptBytes;
 
     public Budget(long limit) {
+        this(limit, null);
+    }
+
+    private Budget(long limit, Runnable pause) {
         this.limit = limit;
+        this.pause = pause;
+    }
+
+    /** {@code pause} runs at the end of each turn, and may block or throw. */
+    public static Budget forMessage(int payloadBytes, Runnable pause) {
+        return new Budget(MESSAGE_STEPS + (long) STEPS_PER_PAYLOAD_BYTE * payloadBytes, pause);
     }
 
     public void spend(long steps) {
@@ -33,6 +56,29 @@ public final class Budget {
         if (used > limit) {
             throw new Exhausted("more than " + limit + " steps");
         }
+        pace(steps);
+    }
+
+    /** Counts steps that are paid for already towards the end of the turn. */
+    public void pace(long steps) {
+        turnSteps += steps;
+        if (turnSteps > TURN_STEPS && pause != null) {
+            turnSteps = 0;
+            pause.run();
+        }
+    }
+
+    boolean pauses() {
+        return pause != null;
+    }
+
+    /** Adds to the estimate of the heap that a message's check holds. A negative amount is given back. */
+    public void keep(long bytes) {
+        keptBytes += bytes;
+    }
+
+    public long keptBytes() {
+        return keptBytes;
     }
 
     public void spendBytes(long bytes) {

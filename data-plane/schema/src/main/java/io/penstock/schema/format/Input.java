@@ -5,7 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.CharBuffer;
-import java.nio.charset.CharacterCodingException;
+import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Objects;
@@ -14,6 +14,7 @@ import java.util.Objects;
 public final class Input {
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long HIGH_BITS = 0x8080808080808080L;
+    static final int SLICE_BYTES = 64 * 1024;
 
     private final byte[] bytes;
     private final int end;
@@ -85,10 +86,19 @@ public final class Input {
         budget.spendBytes(remaining());
         // Decoding is several times slower from the first character outside ASCII.
         budget.spendBytes(2L * (end - asciiEnd()));
-        try {
-            return StandardCharsets.UTF_8.newDecoder().decode(view());
-        } catch (CharacterCodingException e) {
-            throw new Mismatch("the text is not UTF-8");
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+        ByteBuffer in = view();
+        CharBuffer out = CharBuffer.allocate(remaining());
+        budget.keep(2L * remaining());
+        while (true) {
+            in.limit(Math.min(end, in.position() + SLICE_BYTES));
+            if (decoder.decode(in, out, in.limit() == end).isError()) {
+                throw new Mismatch("the text is not UTF-8");
+            }
+            if (in.limit() == end) {
+                return out.flip();
+            }
+            budget.pace(SLICE_BYTES / Budget.STEP_BYTES);
         }
     }
 
@@ -97,6 +107,7 @@ public final class Input {
         if (asciiEnd() < end) {
             budget.spend(1);
             text(budget);
+            budget.keep(-2L * remaining());
         }
     }
 

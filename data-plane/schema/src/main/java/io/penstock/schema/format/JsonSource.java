@@ -32,7 +32,7 @@ public record JsonSource(String text, JsonNode root) {
     }
 
     private static JsonParser parser(String text) throws IOException {
-        return JsonTrees.FACTORY.createParser(text).enable(JsonParser.Feature.ALLOW_COMMENTS);
+        return JsonTrees.SCHEMAS.createParser(text).enable(JsonParser.Feature.ALLOW_COMMENTS);
     }
 
     /** Finds the node by identity. Booleans and null are shared instances, so pass their parent instead. */

@@ -20,32 +20,50 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.math.BigDecimal;
 import java.nio.CharBuffer;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Reads tenants' JSON within bounds and with exact numbers. */
 public final class JsonTrees {
-    public static final int MAX_TOKENS = 100_000;
     public static final int MAX_DIGITS = 100;
     public static final int MAX_EXPONENT = 400;
+    private static final int MAX_SCHEMA_TOKENS = 100_000;
 
-    /** Keeps no table of field names, which all tenants would share. */
-    static final JsonFactory FACTORY = JsonFactory.builder()
-            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNumberLength(MAX_DIGITS)
-                    .maxTokenCount(MAX_TOKENS)
-                    .build())
-            .build();
+    /** Estimates of the heap for the parts of a tree, without their characters. */
+    private static final int VALUE_BYTES = 32;
+
+    private static final int STRING_BYTES = 40;
+    private static final int MEMBER_BYTES = 48;
+    private static final int CONTAINER_BYTES = 128;
+
+    static final JsonFactory SCHEMAS = factory(MAX_SCHEMA_TOKENS);
+    private static final JsonFactory PAYLOADS = factory(Long.MAX_VALUE);
 
     private JsonTrees() {}
+
+    /** The factory keeps no table of field names, which all tenants would share. */
+    private static JsonFactory factory(long maxTokens) {
+        return JsonFactory.builder()
+                .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxNumberLength(MAX_DIGITS)
+                        .maxTokenCount(maxTokens)
+                        .build())
+                .build();
+    }
 
     public static JsonNode readPayload(Input payload, Budget budget) {
         CharBuffer text = payload.text(budget);
         if (!text.isEmpty() && text.charAt(0) == '\uFEFF') {
             throw new Mismatch("the payload starts with a byte order mark");
         }
-        try (JsonParser parser = FACTORY.createParser(text.array(), 0, text.length())) {
+        budget.keep(2L * text.length());
+        try (JsonParser parser = text.length() > Input.SLICE_BYTES
+                ? PAYLOADS.createParser(Paced.text(text, budget))
+                : PAYLOADS.createParser(text.array(), 0, text.length())) {
             return read(parser, budget);
         } catch (JsonProcessingException e) {
             // Jackson's message would quote the payload.
@@ -74,6 +92,7 @@ public final class JsonTrees {
 
     private static JsonNode value(JsonParser parser, Budget budget, int level) throws IOException {
         budget.spend(1);
+        budget.keep(VALUE_BYTES + (parser.currentToken() == JsonToken.VALUE_STRING ? STRING_BYTES : 0));
         return switch (parser.currentToken()) {
             case START_OBJECT -> object(parser, budget, Budget.deeper(level));
             case START_ARRAY -> array(parser, budget, Budget.deeper(level));
@@ -90,35 +109,39 @@ public final class JsonTrees {
     }
 
     private static JsonNode object(JsonParser parser, Budget budget, int level) throws IOException {
-        ObjectNode object = JsonNodeFactory.instance.objectNode();
+        budget.keep(CONTAINER_BYTES);
+        Map<String, JsonNode> members = new LinkedHashMap<>();
         for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
             budget.spend(2);
+            budget.keep(MEMBER_BYTES + STRING_BYTES);
             parser.nextToken();
             try {
-                if (object.replace(name, value(parser, budget, level)) != null) {
+                if (members.put(name, value(parser, budget, level)) != null) {
                     throw new Mismatch("the key appears twice");
                 }
             } catch (Mismatch e) {
                 throw e.inField(name);
             }
         }
-        return object;
+        return new ObjectNode(JsonNodeFactory.instance, Paced.members(members, budget));
     }
 
     private static JsonNode array(JsonParser parser, Budget budget, int level) throws IOException {
-        ArrayNode array = JsonNodeFactory.instance.arrayNode();
+        budget.keep(CONTAINER_BYTES);
+        List<JsonNode> items = new ArrayList<>();
         try {
             while (parser.nextToken() != JsonToken.END_ARRAY) {
-                array.add(value(parser, budget, level));
+                items.add(value(parser, budget, level));
             }
         } catch (Mismatch e) {
-            throw e.inItem(array.size());
+            throw e.inItem(items.size());
         }
-        return array;
+        return new ArrayNode(JsonNodeFactory.instance, Paced.items(items, budget));
     }
 
     private static BigDecimal decimal(JsonParser parser, Budget budget) throws IOException {
         budget.spend(parser.getTextLength() / 8);
+        budget.keep(VALUE_BYTES);
         try {
             BigDecimal number = parser.getDecimalValue();
             if (Math.abs(number.precision() - 1L - number.scale()) > MAX_EXPONENT) {

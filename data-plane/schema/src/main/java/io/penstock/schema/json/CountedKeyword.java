@@ -6,12 +6,23 @@ import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.keyword.KeywordValidator;
 import com.networknt.schema.path.NodePath;
 import io.penstock.schema.format.Budget;
-import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 
 /** Charges a keyword's own work before the library does it. The keywords of subschemas charge themselves. */
 final class CountedKeyword implements KeywordValidator {
+    private static final Set<String> ANNOTATING = Set.of(
+            "properties",
+            "patternProperties",
+            "additionalProperties",
+            "unevaluatedProperties",
+            "items",
+            "prefixItems",
+            "additionalItems",
+            "unevaluatedItems",
+            "contains");
+
     private final KeywordValidator delegate;
     private final String keyword;
     private final boolean formatsErrors;
@@ -30,20 +41,16 @@ final class CountedKeyword implements KeywordValidator {
         this.collectsAnnotations = collectsAnnotations;
     }
 
-    /** Returns the steps that a keyword takes for a value. {@code patterns} are those that the keyword runs. */
-    static ToLongFunction<JsonNode> cost(String keyword, JsonNode argument, List<BoundedPattern> patterns) {
+    /** Returns the steps that a keyword takes for a value. Patterns charge themselves. */
+    static ToLongFunction<JsonNode> cost(String keyword, JsonNode argument) {
         return switch (keyword) {
-            case "enum", "const", "uniqueItems", "multipleOf", "$ref", "not", "if" -> _ -> 0;
+            case "enum", "const", "uniqueItems", "multipleOf", "$ref", "not", "if", "anyOf", "oneOf", "pattern" -> _ -> 0;
             case "type" -> value -> argument.size() + (1L + argument.size()) * ValueKeywords.numberSteps(value);
             case "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum" ->
                 value -> ValueKeywords.numberSteps(value) + ValueKeywords.numberSteps(argument);
             case "minLength", "maxLength" ->
                 value -> value.isTextual() ? value.textValue().length() / Budget.STEP_BYTES : 0;
-            // The library builds this error without passing it to the context.
-            case "oneOf" -> _ -> Evaluation.ERROR_STEPS + 2L * argument.size();
-            case "pattern" -> value -> value.isTextual() ? patterns.getFirst().steps(value.textValue()) : 0;
-            case "patternProperties", "additionalProperties" -> value -> nameSteps(value, patterns);
-            case "propertyNames" -> value -> nameSteps(value, patterns);
+            case "patternProperties", "additionalProperties", "propertyNames" -> CountedKeyword::nameSteps;
             case "items", "contains", "unevaluatedItems", "unevaluatedProperties" -> JsonNode::size;
             case "properties", "required" -> {
                 long steps = listSteps(argument) / 2;
@@ -62,22 +69,16 @@ final class CountedKeyword implements KeywordValidator {
 
     private static long listSteps(JsonNode names) {
         return names.isObject()
-                ? nameSteps(names, List.of())
+                ? nameSteps(names)
                 : names.valueStream()
                         .mapToLong(name -> 1L + name.asText().length() / Budget.STEP_BYTES)
                         .sum();
     }
 
-    private static long nameSteps(JsonNode object, List<BoundedPattern> patterns) {
+    private static long nameSteps(JsonNode object) {
         long steps = 0;
         for (var member : object.properties()) {
             steps += 1L + member.getKey().length() / Budget.STEP_BYTES;
-            for (BoundedPattern pattern : patterns) {
-                steps += pattern.steps(member.getKey());
-            }
-            if (steps > Budget.MAX_MESSAGE_STEPS) {
-                return Integer.MAX_VALUE;
-            }
         }
         return steps;
     }
@@ -92,9 +93,12 @@ final class CountedKeyword implements KeywordValidator {
         // Once an alternative has failed, its other keywords cannot change the result.
         if (evaluation.getErrors().isEmpty()) {
             evaluation.budget.spend(cost.applyAsLong(value));
-            evaluation.enter(formatsErrors);
+            if (collectsAnnotations.getAsBoolean() && ANNOTATING.contains(keyword)) {
+                evaluation.keepAnnotation(value);
+            }
+            long keptBytes = evaluation.enter(formatsErrors);
             delegate.validate(evaluation, value, root, location);
-            evaluation.leave(formatsErrors);
+            evaluation.leave(formatsErrors, keptBytes);
         }
     }
 

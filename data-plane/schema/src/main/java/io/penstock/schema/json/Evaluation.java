@@ -6,8 +6,10 @@ import com.networknt.schema.ExecutionConfig;
 import com.networknt.schema.ExecutionContext;
 import com.networknt.schema.Schema;
 import com.networknt.schema.path.NodePath;
+import com.networknt.schema.regex.RegularExpression;
 import io.penstock.schema.format.Budget;
 import io.penstock.schema.format.Mismatch;
+import io.penstock.schema.pattern.BoundedPattern;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -19,6 +21,9 @@ final class Evaluation extends ExecutionContext {
     static final int MAX_DEPTH = 400;
 
     static final int ERROR_STEPS = 16;
+    private static final int ERROR_BYTES = 256;
+    private static final int ANNOTATION_BYTES = 512;
+    private static final int ANNOTATED_MEMBER_BYTES = 48;
     private static final int FORMAT_STEPS = 200;
     private static final int MAX_RULES_SHOWN = 3;
     private static final int MAX_ERRORS_READ = 100;
@@ -27,8 +32,12 @@ final class Evaluation extends ExecutionContext {
             .formatAssertionsEnabled(false)
             .build();
 
+    /** The library passes no context to a pattern. */
+    private static final ScopedValue<Budget> BUDGET = ScopedValue.newInstance();
+
     final Budget budget;
     private int depth;
+    private long annotationBytes;
 
     /** How many enclosing keywords format the message of each error at once. */
     private int formatters;
@@ -40,8 +49,13 @@ final class Evaluation extends ExecutionContext {
 
     static List<Error> errors(Schema schema, JsonNode value, Budget budget) {
         Evaluation evaluation = new Evaluation(budget);
-        schema.validate(evaluation, value);
+        ScopedValue.where(BUDGET, budget).run(() -> schema.validate(evaluation, value));
         return evaluation.getErrors();
+    }
+
+    /** Adapts a pattern for the library's keywords, charging the evaluation that runs it. */
+    static RegularExpression charged(BoundedPattern pattern) {
+        return value -> pattern.matches(value, BUDGET.get());
     }
 
     /** Returns the error that lies deepest in the value. Among alternatives, it belongs to the closest match. */
@@ -70,14 +84,18 @@ final class Evaluation extends ExecutionContext {
         return mismatch;
     }
 
-    void enter(boolean formatsErrors) {
+    /** Returns the heap that is held before the keyword, apart from annotations. */
+    long enter(boolean formatsErrors) {
         formatters += formatsErrors ? 1 : 0;
         if (++depth > MAX_DEPTH) {
             throw new Budget.Exhausted("more than " + MAX_DEPTH + " nested keywords");
         }
+        return budget.keptBytes() - annotationBytes;
     }
 
-    void leave(boolean formatsErrors) {
+    /** A keyword that has passed keeps nothing but annotations. */
+    void leave(boolean formatsErrors, long keptBefore) {
+        budget.keep(getErrors().isEmpty() ? keptBefore + annotationBytes - budget.keptBytes() : ERROR_BYTES);
         formatters -= formatsErrors ? 1 : 0;
         depth--;
     }
@@ -89,7 +107,18 @@ final class Evaluation extends ExecutionContext {
             budget.spend(at.getElement(-1) instanceof String key ? key.length() / 8 : 0);
         }
         int count = getAnnotations().asMap().getOrDefault(location, List.of()).size();
-        budget.spend(24 + depth + count * (depth + stepsEach));
+        long steps = 24 + depth + count * (depth + stepsEach);
+        // The library's search cannot pause.
+        if (steps > Budget.MESSAGE_STEPS) {
+            throw new Budget.Exhausted("more than " + Budget.MESSAGE_STEPS + " steps to find what is unevaluated");
+        }
+        budget.spend(steps);
+    }
+
+    void keepAnnotation(JsonNode value) {
+        long bytes = value.isContainerNode() ? ANNOTATION_BYTES + (long) ANNOTATED_MEMBER_BYTES * value.size() : 0;
+        annotationBytes += bytes;
+        budget.keep(bytes);
     }
 
     /** Keeps the first error of each alternative. Some keywords print their whole schema into an error. */
@@ -99,6 +128,7 @@ final class Evaluation extends ExecutionContext {
         if (error.getArguments() != null) {
             for (Object argument : error.getArguments()) {
                 budget.spend(argument instanceof String text ? text.length() / 4 : 1);
+                budget.keep(argument instanceof String text && getErrors().isEmpty() ? 2L * text.length() : 0);
             }
         }
         if (getErrors().isEmpty()) {

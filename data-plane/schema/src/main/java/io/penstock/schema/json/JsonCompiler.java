@@ -24,11 +24,13 @@ import io.penstock.schema.Definition;
 import io.penstock.schema.SchemaException;
 import io.penstock.schema.format.Budget;
 import io.penstock.schema.format.JsonSource;
+import io.penstock.schema.pattern.BoundedPattern;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -66,6 +68,7 @@ public final class JsonCompiler {
     private final IdentityHashMap<JsonNode, Schema> schemas = new IdentityHashMap<>();
     private final IdentityHashMap<JsonNode, JsonNode> targets = new IdentityHashMap<>();
     private final Deque<RefValidator> unresolved = new ArrayDeque<>();
+    private final List<UnionKeyword> unions = new ArrayList<>();
     private boolean collectsAnnotations;
 
     private JsonCompiler(JsonSource source, Map<String, Definition> imports, Budget budget) {
@@ -91,7 +94,7 @@ public final class JsonCompiler {
                 .schemaRegistryConfig(SchemaRegistryConfig.builder()
                         .preloadSchema(false)
                         .losslessNarrowing(true)
-                        .regularExpressionFactory(this::pattern)
+                        .regularExpressionFactory(text -> Evaluation.charged(pattern(text)))
                         .build())
                 .build();
         try {
@@ -114,11 +117,24 @@ public final class JsonCompiler {
                 targets.put(ref.getParentSchema().getSchemaNode(), target.getSchemaNode());
                 unresolved.remove();
             }
-            return new JsonType(root, schemas, targets, patterns);
+            return withIndexedUnions(new JsonType(root, schemas, targets, patterns));
         } catch (RuntimeException e) {
             JsonNode ref = unresolved.isEmpty() ? null : unresolved.element().getSchemaNode();
             throw ref == null ? explain(e, source.root(), "schema") : explain(e, ref, "$ref " + ref);
         }
+    }
+
+    /** Has its own budget, because a stored schema must still compile. Annotations need every branch's path. */
+    private JsonType withIndexedUnions(JsonType document) {
+        Budget indexing = new Budget(Budget.MESSAGE_STEPS);
+        try {
+            if (!collectsAnnotations) {
+                unions.forEach(union -> union.index(document, indexing));
+            }
+        } catch (Budget.Exhausted e) {
+            // The remaining unions try each branch.
+        }
+        return document;
     }
 
     private RuntimeException explain(Exception failure, JsonNode at, String subject) {
@@ -152,18 +168,6 @@ public final class JsonCompiler {
 
     private BoundedPattern pattern(String text) {
         return patterns.computeIfAbsent(text, _ -> new BoundedPattern(text, budget));
-    }
-
-    private List<BoundedPattern> patternsOf(String keyword, JsonNode schema) {
-        return switch (keyword) {
-            case "pattern" -> List.of(pattern(schema.get(keyword).asText()));
-            case "patternProperties", "additionalProperties" ->
-                schema.path("patternProperties")
-                        .propertyStream()
-                        .map(member -> pattern(member.getKey()))
-                        .toList();
-            default -> List.of();
-        };
     }
 
     /** Wraps one of the library's keywords. */
@@ -212,7 +216,14 @@ public final class JsonCompiler {
                 budget.spendBytes(4L * (1 + argument.size()) * at.toString().length());
             }
             collectsAnnotations |= name.startsWith("unevaluated");
-            var cost = CountedKeyword.cost(name, argument, patternsOf(name, parent.getSchemaNode()));
+            var cost = CountedKeyword.cost(name, argument);
+            if (name.equals("pattern")) {
+                var matching = new ValueKeywords(argument.asText(), pattern(argument.asText()), at);
+                return new CountedKeyword(name, matching, cost, () -> collectsAnnotations);
+            }
+            if (name.equals("patternProperties")) {
+                argument.forEachEntry((text, _) -> pattern(text));
+            }
             boolean overflows = COUNTS.contains(name) && argument.isNumber() && !argument.canConvertToInt();
             KeywordValidator validator = ValueKeywords.NAMES.contains(name)
                     ? new ValueKeywords(name, parent.getSchemaNode(), at, budget)
@@ -221,6 +232,9 @@ public final class JsonCompiler {
                 unresolved.add(ref);
             } else if (validator instanceof PropertiesValidator properties) {
                 validator = new PropertiesKeyword(properties, () -> collectsAnnotations);
+            } else if (name.equals("anyOf") || name.equals("oneOf")) {
+                unions.add(new UnionKeyword(validator, argument));
+                validator = unions.getLast();
             }
             return standard instanceof NonValidationKeyword
                     ? null

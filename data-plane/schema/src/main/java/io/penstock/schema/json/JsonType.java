@@ -8,6 +8,7 @@ import io.penstock.schema.format.Budget;
 import io.penstock.schema.format.Input;
 import io.penstock.schema.format.JsonTrees;
 import io.penstock.schema.format.PayloadType;
+import io.penstock.schema.pattern.BoundedPattern;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.IdentityHashMap;
@@ -47,6 +48,11 @@ public final class JsonType implements PayloadType {
         out.writeRawValue(new String(payload.copy(), StandardCharsets.UTF_8));
     }
 
+    /** Whether a pattern has lookaround or emoji properties. */
+    public boolean hasPatternBeyondRe2() {
+        return patterns.values().stream().anyMatch(BoundedPattern::isBeyondRe2);
+    }
+
     Subschema root() {
         return new Subschema(this, root.getSchemaNode());
     }
@@ -61,7 +67,6 @@ public final class JsonType implements PayloadType {
     }
 
     boolean matches(String pattern, String name, Budget budget) {
-        budget.spend(patterns.get(pattern).steps(name));
-        return patterns.get(pattern).matches(name);
+        return patterns.get(pattern).matches(name, budget);
     }
 }

@@ -7,8 +7,10 @@ import com.networknt.schema.SchemaLocation;
 import com.networknt.schema.keyword.KeywordValidator;
 import com.networknt.schema.path.NodePath;
 import io.penstock.schema.format.Budget;
+import io.penstock.schema.pattern.BoundedPattern;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +26,10 @@ final class ValueKeywords implements KeywordValidator {
             "enum", "const", "uniqueItems", "multipleOf", "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum");
     private static final int LONG_DIGITS = 18;
     private static final int MAX_RULE_CHARS = 300;
+    private static final int KEY_BYTES = 96;
+
+    /** The heap for a character of a key, in a builder that has just doubled. */
+    private static final int KEY_CHAR_BYTES = 4;
 
     private final String keyword;
     private final SchemaLocation location;
@@ -71,6 +77,14 @@ final class ValueKeywords implements KeywordValidator {
         }
     }
 
+    /** Replaces the library's {@code pattern}, which logs an error when the budget ends a match. */
+    ValueKeywords(String source, BoundedPattern pattern, SchemaLocation location) {
+        this.keyword = "pattern";
+        this.location = location;
+        rule = "does not match the regex pattern " + source.substring(0, Math.min(source.length(), MAX_RULE_CHARS));
+        test = (value, budget) -> !value.isTextual() || pattern.matches(value.textValue(), budget);
+    }
+
     /** Returns the extra steps for arithmetic on a number. */
     static long numberSteps(JsonNode value) {
         if (!value.isBigDecimal() && !value.isBigInteger()) {
@@ -95,6 +109,7 @@ final class ValueKeywords implements KeywordValidator {
         Set<String> keys = new HashSet<>();
         for (JsonNode value : values) {
             budget.spend(2);
+            budget.keep(KEY_BYTES);
             keys.add(key(value, budget));
         }
         return keys;
@@ -109,6 +124,7 @@ final class ValueKeywords implements KeywordValidator {
 
     private static void append(JsonNode value, StringBuilder key, Budget budget) {
         budget.spend(2 + numberSteps(value));
+        int before = key.length();
         switch (value.getNodeType()) {
             case STRING -> append(value.textValue(), key, budget);
             case NUMBER -> {
@@ -117,6 +133,7 @@ final class ValueKeywords implements KeywordValidator {
                         value.isLong()
                                 ? value.asText()
                                 : value.decimalValue().stripTrailingZeros().toPlainString());
+                budget.keep((long) KEY_CHAR_BYTES * (key.length() - before));
             }
             case ARRAY -> {
                 key.append('[');
@@ -125,18 +142,24 @@ final class ValueKeywords implements KeywordValidator {
             case OBJECT -> {
                 budget.spend(2 + 4L * value.size());
                 key.append('{');
-                value.propertyStream().sorted(Map.Entry.comparingByKey()).forEach(member -> {
+                Comparator<String> paced = (one, other) -> {
+                    budget.pace(1L + Math.min(one.length(), other.length()) / 256);
+                    return one.compareTo(other);
+                };
+                value.propertyStream().sorted(Map.Entry.comparingByKey(paced)).forEach(member -> {
                     append(member.getKey(), key, budget);
                     append(member.getValue(), key, budget);
                 });
             }
             default -> key.append(value.asText());
         }
+        budget.keep(6L * KEY_CHAR_BYTES);
         key.append(';');
     }
 
     private static void append(String text, StringBuilder key, Budget budget) {
         budget.spendBytes(text.length());
+        budget.keep((long) KEY_CHAR_BYTES * text.length());
         key.append(text.length()).append('"').append(text);
     }
 

@@ -41,6 +41,7 @@ final class StandardImports {
             case "google/type/quaternion.proto" -> com.google.type.QuaternionProto.getDescriptor();
             case "google/type/timeofday.proto" -> com.google.type.TimeOfDayProto.getDescriptor();
             case "confluent/type/decimal.proto", "confluent/types/decimal.proto" -> decimal(path);
+            case ProtoLinker.VARIANT_FILE -> variant(path);
             // This file declares custom options, which normalising drops.
             case "confluent/meta.proto" -> link(FileDescriptorProto.newBuilder().setName(path));
             default -> null;
@@ -56,6 +57,17 @@ final class StandardImports {
         decimal.addFieldBuilder().setName("value").setNumber(1).setType(FieldDescriptorProto.Type.TYPE_BYTES);
         decimal.addFieldBuilder().setName("precision").setNumber(2).setType(FieldDescriptorProto.Type.TYPE_UINT32);
         decimal.addFieldBuilder().setName("scale").setNumber(3).setType(FieldDescriptorProto.Type.TYPE_INT32);
+        return link(file);
+    }
+
+    private static FileDescriptor variant(String path) throws DescriptorValidationException {
+        var file = FileDescriptorProto.newBuilder()
+                .setName(path)
+                .setPackage("confluent.type")
+                .setSyntax("proto3");
+        var variant = file.addMessageTypeBuilder().setName("Variant");
+        variant.addFieldBuilder().setName("metadata").setNumber(1).setType(FieldDescriptorProto.Type.TYPE_BYTES);
+        variant.addFieldBuilder().setName("value").setNumber(2).setType(FieldDescriptorProto.Type.TYPE_BYTES);
         return link(file);
     }
 

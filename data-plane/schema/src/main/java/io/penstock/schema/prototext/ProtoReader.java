@@ -42,8 +42,8 @@ import kotlin.ranges.IntRange;
 public final class ProtoReader {
     private static final Pattern SYNTAX_ERROR = Pattern.compile("(?s).*?:(\\d+):\\d+: (.*)");
     private static final Pattern MAP = Pattern.compile("map<([^,]+), (.+)>");
-    private static final Pattern STRING_OR_COMMENT = Pattern.compile(
-            "\"(?:[^\"\\\\\n]++|\\\\.)*+\"?|'(?:[^'\\\\\n]++|\\\\.)*+'?|//[^\n]*+|/\\*(?s:.*?)(?:\\*/|(\\z))");
+    private static final Pattern STRING_OR_COMMENT =
+            Pattern.compile(CustomOptions.STRING + "|//[^\n]*+|/\\*(?s:.*?)(?:\\*/|(\\z))");
     private static final Pattern IMPORT = Pattern.compile("import\\s*+(?:public|weak)?\\s*+[\"']([^\"']*+)");
     private static final Set<String> SCALARS = Set.of(
             "double float int32 int64 uint32 uint64 sint32 sint64 fixed32 fixed64 sfixed32 sfixed64 bool string bytes"
@@ -58,7 +58,7 @@ public final class ProtoReader {
     }
 
     public FileDescriptorProto read(String text) {
-        ProtoFileElement source = parse(withoutComments(text));
+        ProtoFileElement source = parse(CustomOptions.simplified(withoutComments(text)));
         proto3 = source.getSyntax() == Syntax.PROTO_3;
         String scope = Objects.requireNonNullElse(source.getPackageName(), "");
         var file = FileDescriptorProto.newBuilder().setPackage(scope).setSyntax(proto3 ? "proto3" : "proto2");

@@ -8,11 +8,12 @@ import io.penstock.schema.Reference;
 import io.penstock.schema.SchemaException;
 import io.penstock.schema.SchemaType;
 import io.penstock.schema.avro.AvroParser;
-import io.penstock.schema.avro.AvroParser.UnfitDefaults;
+import io.penstock.schema.avro.AvroParser.Rules;
 import io.penstock.schema.check.CompiledSchema;
 import io.penstock.schema.format.Budget;
 import io.penstock.schema.format.JsonSource;
 import io.penstock.schema.format.JsonTrees;
+import io.penstock.schema.json.IgnoredKeywords;
 import io.penstock.schema.json.JsonCompiler;
 import io.penstock.schema.json.MetaSchemas;
 import io.penstock.schema.protobuf.ProtoLinker;
@@ -42,7 +43,7 @@ public final class SchemaParser {
     /** {@code known} holds the direct and indirect references by id. Throws {@link SchemaException}. */
     public static ParsedSchema parse(
             SchemaType type, String text, List<Reference> references, Map<Integer, Definition> known) {
-        ParsedSchema parsed = read(type, text, references, known, UnfitDefaults.REFUSE);
+        ParsedSchema parsed = read(type, text, references, known, Rules.NEW);
         String clean = clean(text);
         Matcher lost = LOST_LETTER.matcher(clean);
         if (type != SchemaType.PROTOBUF && lost.find()) {
@@ -58,18 +59,21 @@ public final class SchemaParser {
         return type == SchemaType.AVRO || LOST_LETTER.matcher(text).find();
     }
 
-    /** As {@link #parse}, but accepts lost letters and Avro defaults that do not fit, as other registries do. */
+    /** As {@link #parse}, but accepts what other registries hold: lost letters, any Avro name, unfit defaults. */
     public static ParsedSchema parseImported(
             SchemaType type, String text, List<Reference> references, Map<Integer, Definition> known) {
-        return read(type, text, references, known, UnfitDefaults.IGNORE);
+        return read(type, text, references, known, Rules.IMPORTED);
+    }
+
+    /** Says what a parsed schema's text seems to demand but does not. */
+    public static List<String> warnings(SchemaType type, String text) {
+        return type == SchemaType.JSON
+                ? IgnoredKeywords.warnings(JsonSource.read(text, new Budget(Long.MAX_VALUE)))
+                : List.of();
     }
 
     private static ParsedSchema read(
-            SchemaType type,
-            String text,
-            List<Reference> references,
-            Map<Integer, Definition> known,
-            UnfitDefaults unfit) {
+            SchemaType type, String text, List<Reference> references, Map<Integer, Definition> known, Rules rules) {
         String clean = clean(text);
         List<Reference> sorted = references.stream()
                 .distinct()
@@ -78,7 +82,7 @@ public final class SchemaParser {
         Map<String, Definition> imports = new Definition(type, clean, sorted).imports(known);
         Budget budget = new Budget(Budget.MAX_COMPILE_STEPS);
         Forms forms = Budget.bounded("compile", () -> switch (type) {
-            case AVRO -> avro(JsonSource.read(clean, budget), imports, budget, unfit);
+            case AVRO -> avro(JsonSource.read(clean, budget), imports, budget, rules);
             case JSON -> json(JsonSource.read(clean, budget), imports, budget);
             case PROTOBUF -> protobuf(clean, imports, budget);
         });
@@ -104,8 +108,8 @@ public final class SchemaParser {
         return clean;
     }
 
-    private static Forms avro(JsonSource source, Map<String, Definition> imports, Budget budget, UnfitDefaults unfit) {
-        JsonNode normalised = AvroParser.parse(source, imports, budget, unfit).normalised();
+    private static Forms avro(JsonSource source, Map<String, Definition> imports, Budget budget, Rules rules) {
+        JsonNode normalised = AvroParser.parse(source, imports, budget, rules).normalised();
         return new Forms(
                 JsonTrees.sorted(normalised).toString(),
                 (normalised.isTextual() ? normalised : source.root()).toString());

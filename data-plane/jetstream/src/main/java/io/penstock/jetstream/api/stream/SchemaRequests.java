@@ -67,6 +67,9 @@ public final class SchemaRequests {
             if (failure != null) {
                 end();
                 Responder.failed(call, TYPE, failure);
+            } else if (!stream.group().clusterKnowsSchemaSyntax() && change.refusalByOlderNodes() != null) {
+                end();
+                Responder.error(call, TYPE, change.refusalByOlderNodes());
             } else if (Calls.stillLed(call, TYPE, stream)) {
                 stream.group().propose(RecordType.SCHEMAS, stream.id(), change.record(), this);
             } else {

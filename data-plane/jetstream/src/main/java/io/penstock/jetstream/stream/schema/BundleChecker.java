@@ -13,6 +13,7 @@ import io.penstock.schema.Bundle;
 import io.penstock.schema.SchemaException;
 import io.penstock.schema.Verdict;
 import io.penstock.schema.check.CompiledBundle;
+import io.penstock.schema.check.MessageCheck;
 import java.nio.charset.StandardCharsets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -140,8 +141,10 @@ public final class BundleChecker {
         if (compiled == null) {
             return unavailable(binding, failure.description());
         }
-        if (now - Math.max(message.arrival(), finishedAt) > MAX_WAIT_NANOS) {
-            return unavailable(binding, "the account publishes faster than its messages can be checked");
+        long waitsSince = Math.max(message.arrival(), finishedAt);
+        Outcome overdue = overdue(binding, now - waitsSince);
+        if (overdue != null) {
+            return overdue;
         }
         byte[] record = message.record();
         int payload = message.payloadOffset();
@@ -152,17 +155,32 @@ public final class BundleChecker {
         }
         String id = Headers.value(record, message.headersOffset(), payload, Binding.ID_HEADER);
         try {
-            return compiled.check(binding, id, record, payload, record.length - payload)
-                            instanceof Verdict.Invalid invalid
-                    ? failed(binding, invalid)
-                    : Outcome.Passed.VALID;
+            MessageCheck check = compiled.check(binding, id, record, payload, record.length - payload);
+            Verdict verdict = check.nextTurn();
+            return verdict == null
+                    ? new Outcome.Unfinished(new LongCheck(account, binding, check, waitsSince))
+                    : outcome(binding, verdict);
         } catch (RuntimeException | StackOverflowError | LinkageError e) {
-            // The exception's message may quote the payload.
-            return unavailable(binding, "the check failed with " + e.getClass().getSimpleName());
+            return crashed(binding, e);
         }
     }
 
-    private static Outcome failed(Binding binding, Verdict.Invalid invalid) {
+    /** Returns null if a message that has waited so long may still be checked. */
+    static Outcome overdue(Binding binding, long waitedNanos) {
+        return waitedNanos > MAX_WAIT_NANOS
+                ? unavailable(binding, "the account publishes faster than its messages can be checked")
+                : null;
+    }
+
+    static Outcome crashed(Binding binding, Throwable cause) {
+        // The exception's message may quote the payload.
+        return unavailable(binding, "the check failed with " + cause.getClass().getSimpleName());
+    }
+
+    static Outcome outcome(Binding binding, Verdict verdict) {
+        if (!(verdict instanceof Verdict.Invalid invalid)) {
+            return Outcome.Passed.VALID;
+        }
         OwnError error = switch (invalid.cause()) {
             case VIOLATION -> OwnError.SCHEMA_VIOLATION;
             case UNKNOWN_ID -> OwnError.SCHEMA_UNKNOWN_ID;
@@ -178,7 +196,7 @@ public final class BundleChecker {
                 invalid.rule());
     }
 
-    private static Outcome unavailable(Binding binding, String reason) {
+    static Outcome unavailable(Binding binding, String reason) {
         return unavailable(binding.mode() == Binding.Mode.REJECT, binding.filter(), binding.schema(), reason);
     }
 
@@ -218,6 +236,11 @@ public final class BundleChecker {
 
     State state() {
         return state;
+    }
+
+    /** Names a compiled schema that nodes below cluster version 10 cannot compile, or returns null. */
+    String newSyntax() {
+        return compiled.newSyntax();
     }
 
     /** Why compiling failed, or null. */

@@ -39,6 +39,14 @@ public final class SchemaChange {
         return OwnError.CLUSTER_NOT_UPGRADED.of("schemas need all servers of the cluster to be upgraded");
     }
 
+    /** Returns the refusal for a cluster with nodes that cannot compile the prepared bundle, or null if all can. */
+    public ApiError refusalByOlderNodes() {
+        String syntax = checker == null ? null : checker.newSyntax();
+        return syntax == null
+                ? null
+                : OwnError.CLUSTER_NOT_UPGRADED.of(syntax + ", which needs all servers of the cluster to be upgraded");
+    }
+
     /** @param done runs on the loop, with null or the reason for a refusal */
     public void prepare(byte[] body, StreamMachine stream, Consumer<RuntimeException> done) {
         StreamConfig config = stream.config();

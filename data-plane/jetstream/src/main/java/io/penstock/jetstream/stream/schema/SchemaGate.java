@@ -46,6 +46,11 @@ public final class SchemaGate {
     /** Null while the stream is unbound. */
     private volatile BundleChecker checker;
 
+    private volatile boolean closed;
+
+    /** The entry whose outcome is {@link Outcome.Unfinished}, or null. Owned by the schema job. */
+    private Entry underWay;
+
     private long released;
     private long heldBytes;
     private boolean submitDue;
@@ -107,6 +112,11 @@ public final class SchemaGate {
     }
 
     private boolean checkSlice(long deadline) {
+        if (underWay != null) {
+            // The slice ends with the check, so that the account's other streams get their turn at a long one.
+            continueLongCheck();
+            return underWay != null || !unchecked.isEmpty();
+        }
         int count = 0;
         long now = loop.steady();
         while (count < MAX_SLICE_MESSAGES && now < deadline && !unchecked.isEmpty()) {
@@ -118,6 +128,10 @@ public final class SchemaGate {
             Entry entry = unchecked.poll();
             if (entry != null && current != null && !isExempt(entry.message)) {
                 entry.outcome = current.check(entry.message, now);
+                if (entry.outcome instanceof Outcome.Unfinished) {
+                    underWay = entry;
+                    break;
+                }
             }
             count++;
             now = loop.steady();
@@ -126,7 +140,22 @@ public final class SchemaGate {
         if (checked > 0) {
             loop.execute(() -> release(checked));
         }
-        return !unchecked.isEmpty();
+        return underWay != null || !unchecked.isEmpty();
+    }
+
+    private void continueLongCheck() {
+        LongCheck check = ((Outcome.Unfinished) underWay.outcome).check();
+        if (closed) {
+            check.close();
+            underWay = null;
+            return;
+        }
+        Outcome outcome = check.nextTurn(loop.steady());
+        if (outcome != null) {
+            underWay.outcome = outcome;
+            underWay = null;
+            loop.execute(() -> release(1));
+        }
     }
 
     private boolean isExempt(GatedPublish message) {
@@ -177,6 +206,7 @@ public final class SchemaGate {
 
     /** Releases all messages unchecked. Call only once this leader can never store one again. */
     public void close() {
+        closed = true;
         replace(null);
         unchecked.clear();
         violations.close();

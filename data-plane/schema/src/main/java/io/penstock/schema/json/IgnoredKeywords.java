@@ -1,0 +1,96 @@
+package io.penstock.schema.json;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.networknt.schema.dialect.Dialect;
+import com.networknt.schema.dialect.Dialects;
+import io.penstock.schema.format.JsonSource;
+import io.penstock.schema.format.Mismatch;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Finds the keywords that look like rules but have no effect in a schema's draft. */
+public final class IgnoredKeywords {
+    private static final String LATEST = "https://json-schema.org/draft/2020-12/schema";
+
+    /** The draft that introduced each keyword. 2019-09 counts as 8 and 2020-12 as 9. */
+    private static final Map<String, Integer> SINCE = Map.ofEntries(
+            Map.entry("const", 6),
+            Map.entry("contains", 6),
+            Map.entry("propertyNames", 6),
+            Map.entry("if", 7),
+            Map.entry("dependentRequired", 8),
+            Map.entry("dependentSchemas", 8),
+            Map.entry("maxContains", 8),
+            Map.entry("minContains", 8),
+            Map.entry("unevaluatedItems", 8),
+            Map.entry("unevaluatedProperties", 8),
+            Map.entry("prefixItems", 9));
+
+    private static final Set<String> WITH_NAMED_SCHEMAS =
+            words("properties patternProperties definitions $defs dependencies dependentSchemas");
+    private static final Set<String> WITH_SCHEMAS = words("items prefixItems additionalItems additionalProperties"
+            + " contains propertyNames allOf anyOf oneOf not if then else unevaluatedItems unevaluatedProperties");
+    private static final Set<String> OTHER_RULES = words("properties patternProperties required enum const pattern"
+            + " minimum maximum exclusiveMinimum exclusiveMaximum multipleOf minLength maxLength minItems maxItems"
+            + " uniqueItems minProperties maxProperties");
+
+    private final int draft;
+    private final String reading;
+
+    /** One warning for each keyword, at its first place. */
+    private final Map<String, String> warnings = new LinkedHashMap<>();
+
+    private IgnoredKeywords(JsonSource source) {
+        JsonNode declared = source.root().path("$schema");
+        Dialect dialect = MetaSchemas.dialect(declared.asText(Dialects.getDraft7().getId()), source);
+        draft = switch (dialect.getSpecificationVersion()) {
+            case DRAFT_4 -> 4;
+            case DRAFT_6 -> 6;
+            case DRAFT_7 -> 7;
+            case DRAFT_2019_09 -> 8;
+            case DRAFT_2020_12 -> 9;
+        };
+        reading = declared.isTextual()
+                ? "the schema is draft " + (draft == 8 ? "2019-09" : String.valueOf(draft))
+                : "a schema without $schema is draft 7";
+    }
+
+    public static List<String> warnings(JsonSource source) {
+        IgnoredKeywords found = new IgnoredKeywords(source);
+        found.visit(source.root(), "$");
+        return List.copyOf(found.warnings.values());
+    }
+
+    private static Set<String> words(String text) {
+        return Set.of(text.split(" ", -1));
+    }
+
+    private void visit(JsonNode schema, String path) {
+        for (int i = 0; schema.isArray() && i < schema.size(); i++) {
+            visit(schema.get(i), path + "[" + i + "]");
+        }
+        schema.forEachEntry((keyword, argument) -> {
+            if (SINCE.getOrDefault(keyword, 0) > draft) {
+                warn(keyword, path, "");
+            } else if (draft <= 7
+                    && schema.has("$ref")
+                    && (OTHER_RULES.contains(keyword) || WITH_SCHEMAS.contains(keyword))) {
+                warn(keyword, path, " beside $ref");
+            }
+            if (WITH_NAMED_SCHEMAS.contains(keyword)) {
+                argument.forEachEntry((name, one) -> visit(one, Mismatch.child(path + "." + keyword, name)));
+            } else if (WITH_SCHEMAS.contains(keyword)) {
+                visit(argument, path + "." + keyword);
+            }
+        });
+    }
+
+    private void warn(String keyword, String path, String place) {
+        warnings.computeIfAbsent(
+                keyword,
+                _ -> "%s%s at %s is not checked, because %s. To check it, set \"$schema\": \"%s\"."
+                        .formatted(keyword, place, path, reading, LATEST));
+    }
+}
