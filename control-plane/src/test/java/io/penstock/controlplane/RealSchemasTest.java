@@ -87,6 +87,11 @@ class RealSchemasTest extends ApiTest {
         assertThat(List.of(tried.text("examined"), tried.text("checked"))).containsExactly("3", "2");
         assertThat(tried.body().findValuesAsText("seq")).containsExactly("4");
         assertThat(publish("orders.created", "{}")).isZero();
+        assertThat(publish("orders.created", "[" + "1,".repeat(200_000) + "1]")).isZero();
+        assertThat(publish("orders.created", "[" + "{},".repeat(300_000) + "1]")).isZero();
+        Answer large = trial.apply(api);
+        assertThat(large.body().findValuesAsText("seq")).contains("6").doesNotContain("7");
+        assertThat(large.body().at("/warnings/0").asText()).startsWith("Messages too large for a trial: 1.");
         assertThat(trial.apply(ApiClient.withToken(base, tenant.token("admin", "streams:write")))
                         .text("params.permission"))
                 .isEqualTo("messages:read");

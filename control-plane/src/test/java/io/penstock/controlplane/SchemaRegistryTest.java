@@ -5,6 +5,7 @@ import static io.penstock.controlplane.testing.Registry.schema;
 import static io.penstock.controlplane.testing.Registry.with;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.NullNode;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.PostgresResource;
@@ -18,6 +19,7 @@ import io.quarkus.test.junit.TestProfile;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -61,6 +63,38 @@ class SchemaRegistryTest extends PlanTest {
                 .text("id");
         assertRefused(tenant.api().get("/v1/accounts/" + sibling + "/schema-registry/schemas/ids/1"), 40403, "");
         assertVersion(new Registry(Tenant.signedUp(base, "other")).register("a", avro("id")), 1, 1);
+    }
+
+    @Test
+    void warnsOfAKeywordThatIsNotChecked() {
+        var tuple = schema("JSON", "{'prefixItems':[{'type':'number'}]}");
+        assertThat(List.of(
+                        registry.post("/compatibility/subjects/a/versions", tuple),
+                        registry.register("a", tuple),
+                        registry.get("/subjects/a/versions/1")))
+                .allSatisfy(answer ->
+                        assertThat(answer.body().at("/warnings/0").asText()).startsWith("prefixItems at $ is not"));
+        assertThat(registry.register("b", schema("JSON", "{}")).body().has("warnings"))
+                .isFalse();
+    }
+
+    @Test
+    void takesAnyAvroNameOnlyByImport() {
+        String text = "{'type':'record','name':'%s','namespace':'shop-eu.orders','fields':[]}";
+        assertVersion(registry.register("a", schema("AVRO", text.formatted("Order"))), 1, 1);
+        var hyphen = schema("AVRO", text.formatted("order-line"));
+        assertRefused(registry.register("b", hyphen), 42201, "not a name");
+        registry.put("/mode?force=true", "mode", "IMPORT");
+        assertThat(registry.register("b", with(hyphen, "id", 7)).text("id")).isEqualTo("7");
+        registry.put("/mode", "mode", "READWRITE");
+        assertThat(registry.post("/subjects/b", hyphen).text("id")).isEqualTo("7");
+    }
+
+    @Test
+    void takesNullForTheFieldsThatItLacks() {
+        Map<String, Object> body = new HashMap<>(avro("id"));
+        Stream.of("metadata", "ruleSet", "references").forEach(field -> body.put(field, NullNode.instance));
+        assertVersion(registry.register("a", body), 1, 1);
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.schema.Binding;
 import io.penstock.schema.Verdict;
 import io.penstock.schema.check.CompiledBundle;
+import io.penstock.schema.check.MessageCheck;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import java.util.Map;
 class BindingTrials {
     private static final int MAX_MESSAGES = 100;
     private static final Duration MAX_TIME = Duration.ofSeconds(20);
+    private static final long MAX_CHECK_BYTES = 32L << 20;
 
     private final AccountAccess access;
     private final Bindings bindings;
@@ -54,13 +56,16 @@ class BindingTrials {
     }
 
     private SchemaBindingsTrial read(Scope caller, Browser.Query query, JsonNode info, CompiledBundle bundle) {
-        Tally tally = new Tally(caller, bundle);
         Browser.Range range = newest(query, info.path("state"));
         Instant deadline = clock.instant().plus(MAX_TIME);
+        Tally tally = new Tally(caller, bundle, deadline);
         Browser.Walk walk = browser.walk(query, range, () -> clock.instant().isAfter(deadline), tally::add);
         List<String> warnings = new ArrayList<>();
         if (walk.next() <= range.to() && tally.examined < MAX_MESSAGES) {
             warnings.add("The trial ran out of time before the newest message.");
+        }
+        if (tally.unfinished > 0) {
+            warnings.add("Messages too large for a trial: " + tally.unfinished + ". The stream checks such messages.");
         }
         if (info.path("config").hasNonNull("subject_transform")) {
             warnings.add("The trial sees subjects after the stream's transform. Publishes are matched before it.");
@@ -89,12 +94,28 @@ class BindingTrials {
         private final Scope caller;
         private final CompiledBundle bundle;
         private final List<SchemaViolation> violations = new ArrayList<>();
+        private final Instant deadline;
         private int examined;
+        private int unfinished;
         private int checked;
 
-        Tally(Scope caller, CompiledBundle bundle) {
+        Tally(Scope caller, CompiledBundle bundle, Instant deadline) {
             this.caller = caller;
             this.bundle = bundle;
+            this.deadline = deadline;
+        }
+
+        /** Lets other organisations in between the check's turns. Returns null if it runs out of time or memory. */
+        private Verdict finish(MessageCheck check) {
+            try (check) {
+                Verdict verdict;
+                do {
+                    verdict = work.inTurn(caller, () -> work.compute("The trial failed", check::nextTurn));
+                } while (verdict == null
+                        && check.memoryBytes() <= MAX_CHECK_BYTES
+                        && !clock.instant().isAfter(deadline));
+                return verdict;
+            }
         }
 
         /** Returns whether more messages are wanted. */
@@ -106,12 +127,13 @@ class BindingTrials {
             Binding binding = bundle.bundle().bindingFor(message.subject());
             String tombstone = payload.length == 0 ? first(headers, Binding.TOMBSTONE_HEADER) : null;
             if (binding != null && !marker && !binding.takesTombstone(tombstone)) {
-                checked++;
                 String id = first(headers, Binding.ID_HEADER);
-                Verdict verdict = work.inTurn(
-                        caller,
-                        () -> work.compute(
-                                "The trial failed", () -> bundle.check(binding, id, payload, 0, payload.length)));
+                Verdict verdict = finish(bundle.check(binding, id, payload, 0, payload.length));
+                if (verdict == null) {
+                    unfinished++;
+                } else {
+                    checked++;
+                }
                 if (verdict instanceof Verdict.Invalid invalid) {
                     violations.add(new SchemaViolation(
                             Long.toString(message.seq()),

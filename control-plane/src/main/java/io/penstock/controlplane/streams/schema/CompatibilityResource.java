@@ -13,6 +13,7 @@ import io.penstock.controlplane.streams.schema.RegistryBodies.RegistryCompatibil
 import io.penstock.controlplane.streams.schema.RegistryBodies.RegistrySchemaInput;
 import io.penstock.controlplane.streams.schema.SchemaVersions.Row;
 import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.schema.registry.SchemaParser;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.POST;
@@ -87,14 +88,18 @@ public class CompatibilityResource {
             Settings given,
             Function<Candidate, List<Row>> earlier) {
         Scope caller = access.require(account, Permission.SCHEMAS_READ);
-        List<String> reasons = work.inTurn(caller, () -> {
+        return work.inTurn(caller, () -> {
             Candidate candidate = candidates.parse(caller, account, name, input, false);
-            return candidates.objections(
+            List<String> reasons = candidates.objections(
                     caller,
                     candidate,
                     earlier.apply(candidate),
                     given.orElse(candidate.basis().settings()));
+            SchemaTexts.Text text = candidate.text();
+            return new RegistryCompatibility(
+                    reasons.isEmpty(),
+                    reasons,
+                    SchemaParser.warnings(text.definition().type(), text.shown()));
         });
-        return new RegistryCompatibility(reasons.isEmpty(), reasons);
     }
 }

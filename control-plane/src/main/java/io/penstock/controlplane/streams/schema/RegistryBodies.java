@@ -16,6 +16,7 @@ public final class RegistryBodies {
     static final String V1_JSON = "application/vnd.schemaregistry.v1+json";
     static final String ANY_VERSION_JSON = "application/vnd.schemaregistry+json";
     static final String FORMAT = "`serialized` returns Protobuf as a file descriptor in base64.";
+    private static final String WARNINGS = "The keywords that have no effect. Left out if there are none, and in lists.";
 
     private RegistryBodies() {}
 
@@ -65,7 +66,11 @@ public final class RegistryBodies {
             @Doc("When it was registered, in milliseconds since 1970.")
             long ts,
 
-            boolean deleted) {}
+            boolean deleted,
+
+            @JsonInclude(JsonInclude.Include.NON_EMPTY)
+            @Doc(value = WARNINGS, optional = true)
+            List<String> warnings) {}
 
     @Schema
     public record RegistrySubjectVersion(String subject, int version) {}
@@ -75,7 +80,11 @@ public final class RegistryBodies {
             @JsonProperty("is_compatible") boolean isCompatible,
 
             @Doc("The reasons, each with the version and the path.")
-            List<String> messages) {}
+            List<String> messages,
+
+            @JsonInclude(JsonInclude.Include.NON_EMPTY)
+            @Doc(value = WARNINGS, optional = true)
+            List<String> warnings) {}
 
     @Schema
     public record RegistryConfig(

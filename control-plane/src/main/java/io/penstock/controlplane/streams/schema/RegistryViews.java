@@ -5,6 +5,7 @@ import io.penstock.controlplane.streams.schema.RegistryBodies.RegistrySchema;
 import io.penstock.controlplane.streams.schema.RegistryBodies.RegistryVersion;
 import io.penstock.controlplane.streams.schema.SchemaVersions.Row;
 import io.penstock.controlplane.tenants.account.AccountAccess;
+import io.penstock.schema.registry.SchemaParser;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.ws.rs.core.UriInfo;
@@ -61,7 +62,8 @@ class RegistryViews {
     }
 
     RegistryVersion version(String account, Row row, String format) {
-        return view(row, schema(account, row.id(), format));
+        RegistrySchema schema = schema(account, row.id(), format);
+        return view(row, schema, SchemaParser.warnings(schema.schemaType(), schema.schema()));
     }
 
     /** Takes a turn, because the list may load several MiB. */
@@ -72,7 +74,7 @@ class RegistryViews {
                 () -> read(account, () -> texts.shown(account, ids, false)));
         return rows.stream()
                 .filter(row -> schemas.containsKey(row.id()))
-                .map(row -> view(row, schemas.get(row.id())))
+                .map(row -> view(row, schemas.get(row.id()), List.of()))
                 .toList();
     }
 
@@ -92,7 +94,7 @@ class RegistryViews {
         return "serialized".equalsIgnoreCase(format);
     }
 
-    private static RegistryVersion view(Row row, RegistrySchema schema) {
+    private static RegistryVersion view(Row row, RegistrySchema schema, List<String> warnings) {
         return new RegistryVersion(
                 row.name(),
                 row.version(),
@@ -101,6 +103,7 @@ class RegistryViews {
                 schema.schema(),
                 schema.references(),
                 row.createdAt().toEpochMilli(),
-                row.deleted());
+                row.deleted(),
+                warnings);
     }
 }
