@@ -9685,6 +9685,8 @@ export interface components {
             is_compatible: boolean;
             /** @description The reasons, each with the version and the path. */
             messages: string[];
+            /** @description The keywords that have no effect. Left out if there are none, and in lists. */
+            warnings?: string[];
         };
         RegistryConfig: {
             /** @enum {string} */
@@ -9769,6 +9771,8 @@ export interface components {
              */
             ts: number;
             deleted: boolean;
+            /** @description The keywords that have no effect. Left out if there are none, and in lists. */
+            warnings?: string[];
         };
         RegistryVersions: components["schemas"]["RegistryVersion"][];
         /** @description Stored messages that the change removes at once and for good. They are counted at the time of the dry run. */
