@@ -13,8 +13,10 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** A check gives up its thread after each turn, whatever the schema and the message are. */
+@Isolated("looks at all threads of the JVM")
 class MessageCheckTest {
     private static final String ANY = "{'items':{'$ref':'#'}}";
     private static final String NESTED = "[".repeat(40) + "]".repeat(40);
@@ -78,6 +80,21 @@ class MessageCheckTest {
         assertThat(turns(start("{}", text))).isGreaterThanOrEqualTo(8);
         assertThat(Samples.describe(start("{'minLength':1048576,'maxLength':1048576}", text)))
                 .isEqualTo("valid");
+    }
+
+    @Test
+    void keepsNoAnnotationsOfTheItemsThatItHasPassed() {
+        String closed = "{'$schema':'https://json-schema.org/draft/2020-12/schema','items':{'$ref':'#'},"
+                + "'allOf':[{'properties':{'a':{'$ref':'#'}}},{'properties':{'b':{}}}],'unevaluatedProperties':false}";
+        String items = "[" + "{'a':{'b':1},'b':1},".repeat(5_000);
+        MessageCheck check = start(closed, items + "{}]");
+        long most = 0;
+        while (check.nextTurn() == null) {
+            most = Math.max(most, check.memoryBytes());
+        }
+        assertThat(most).isBetween(2L << 20, 6L << 20);
+        assertThat(Samples.describe(start(closed, items + "{}]"))).isEqualTo("valid");
+        assertThat(Samples.describe(start(closed, items + "{'a':{'c':1}}]"))).contains("at $[5000].a");
     }
 
     @Test

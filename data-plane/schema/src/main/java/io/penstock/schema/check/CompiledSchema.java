@@ -69,8 +69,7 @@ public final class CompiledSchema {
     }
 
     private static Form json(JsonType type) {
-        return new Form(
-                (_, _, _) -> type, type.hasPatternBeyondRe2() ? "a pattern with lookaround or emoji properties" : null);
+        return new Form((_, _, _) -> type, type.newSyntax());
     }
 
     private static Form protobuf(ProtoLinker linker, String content, Budget budget) {

@@ -87,17 +87,21 @@ final class CountedKeyword implements KeywordValidator {
     public void validate(ExecutionContext context, JsonNode value, JsonNode root, NodePath location) {
         Evaluation evaluation = (Evaluation) context;
         evaluation.budget.spend(2);
-        if (collectsAnnotations.getAsBoolean()) {
+        boolean annotated = collectsAnnotations.getAsBoolean();
+        if (annotated) {
             evaluation.chargeAnnotations(location, keyword.startsWith("unevaluated") ? 4L + value.size() : 0);
         }
         // Once an alternative has failed, its other keywords cannot change the result.
         if (evaluation.getErrors().isEmpty()) {
             evaluation.budget.spend(cost.applyAsLong(value));
-            if (collectsAnnotations.getAsBoolean() && ANNOTATING.contains(keyword)) {
-                evaluation.keepAnnotation(value);
+            if (annotated) {
+                evaluation.enterPlace(location, ANNOTATING.contains(keyword) ? value : null);
             }
             long keptBytes = evaluation.enter(formatsErrors);
             delegate.validate(evaluation, value, root, location);
+            if (annotated) {
+                evaluation.leavePlace();
+            }
             evaluation.leave(formatsErrors, keptBytes);
         }
     }

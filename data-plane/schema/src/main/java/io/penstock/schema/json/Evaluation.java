@@ -35,7 +35,21 @@ final class Evaluation extends ExecutionContext {
     /** The library passes no context to a pattern. */
     private static final ScopedValue<Budget> BUDGET = ScopedValue.newInstance();
 
+    /** Where a running keyword is, and the item or member that it has reached. */
+    private static final class Place {
+        private final Place outer;
+        private final NodePath location;
+        private NodePath child;
+        private long bytesBeforeChild;
+
+        Place(Place outer, NodePath location) {
+            this.outer = outer;
+            this.location = location;
+        }
+    }
+
     final Budget budget;
+    private Place place;
     private int depth;
     private long annotationBytes;
 
@@ -115,8 +129,38 @@ final class Evaluation extends ExecutionContext {
         budget.spend(steps);
     }
 
-    void keepAnnotation(JsonNode value) {
-        long bytes = value.isContainerNode() ? ANNOTATION_BYTES + (long) ANNOTATED_MEMBER_BYTES * value.size() : 0;
+    /**
+     * Begins a keyword while annotations are collected. Nothing reads those of an item or member after the keyword
+     * above has gone on to the next, so they are dropped then.
+     *
+     * @param annotated the value that the keyword annotates, or null
+     */
+    @SuppressWarnings("ReferenceEquality") // The library passes one path object to all keywords of a place.
+    void enterPlace(NodePath location, JsonNode annotated) {
+        if (place != null && location != place.child && location.getParent() == place.location) {
+            dropChild();
+            place.child = location;
+            place.bytesBeforeChild = annotationBytes;
+        }
+        place = new Place(place, location);
+        if (annotated != null && annotated.isContainerNode()) {
+            keepAnnotations(ANNOTATION_BYTES + (long) ANNOTATED_MEMBER_BYTES * annotated.size());
+        }
+    }
+
+    void leavePlace() {
+        dropChild();
+        place = place.outer;
+    }
+
+    private void dropChild() {
+        if (place.child != null) {
+            getAnnotations().asMap().remove(place.child);
+            keepAnnotations(place.bytesBeforeChild - annotationBytes);
+        }
+    }
+
+    private void keepAnnotations(long bytes) {
         annotationBytes += bytes;
         budget.keep(bytes);
     }

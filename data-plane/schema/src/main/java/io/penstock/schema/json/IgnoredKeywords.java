@@ -3,8 +3,8 @@ package io.penstock.schema.json;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.dialect.Dialect;
 import com.networknt.schema.dialect.Dialects;
+import io.penstock.schema.format.Findings;
 import io.penstock.schema.format.JsonSource;
-import io.penstock.schema.format.Mismatch;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -80,7 +80,7 @@ public final class IgnoredKeywords {
                 warn(keyword, path, " beside $ref");
             }
             if (WITH_NAMED_SCHEMAS.contains(keyword)) {
-                argument.forEachEntry((name, one) -> visit(one, Mismatch.child(path + "." + keyword, name)));
+                argument.forEachEntry((name, one) -> visit(one, Findings.child(path + "." + keyword, name)));
             } else if (WITH_SCHEMAS.contains(keyword)) {
                 visit(argument, path + "." + keyword);
             }

@@ -37,6 +37,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -70,6 +71,7 @@ public final class JsonCompiler {
     private final Deque<RefValidator> unresolved = new ArrayDeque<>();
     private final List<UnionKeyword> unions = new ArrayList<>();
     private boolean collectsAnnotations;
+    private boolean usesIdsInDefs;
 
     private JsonCompiler(JsonSource source, Map<String, Definition> imports, Budget budget) {
         this.source = source;
@@ -117,7 +119,7 @@ public final class JsonCompiler {
                 targets.put(ref.getParentSchema().getSchemaNode(), target.getSchemaNode());
                 unresolved.remove();
             }
-            return withIndexedUnions(new JsonType(root, schemas, targets, patterns));
+            return withIndexedUnions(new JsonType(root, schemas, targets, patterns, usesIdsInDefs));
         } catch (RuntimeException e) {
             JsonNode ref = unresolved.isEmpty() ? null : unresolved.element().getSchemaNode();
             throw ref == null ? explain(e, source.root(), "schema") : explain(e, ref, "$ref " + ref);
@@ -252,13 +254,25 @@ public final class JsonCompiler {
         @Override
         public InputStreamSource getSchemaResource(AbsoluteIri address) {
             String written = unresolved.element().getSchemaNode().asText().split("#", -1)[0];
-            Definition found = Stream.of(address.toString(), address.toString().replace(BASE, ""), written)
+            String found = Stream.of(address.toString(), address.toString().replace(BASE, ""), written)
                     .map(imports::get)
                     .filter(Objects::nonNull)
                     .findFirst()
+                    .map(Definition::content)
+                    .or(() -> inDefs(written))
                     .orElseThrow(
                             () -> new IllegalArgumentException("needs a reference of that name; nothing is fetched"));
-            return () -> new ByteArrayInputStream(found.content().getBytes(StandardCharsets.UTF_8));
+            return () -> new ByteArrayInputStream(found.getBytes(StandardCharsets.UTF_8));
+        }
+
+        /** TypeBox refers to the {@code $id}s in {@code $defs}, which the library finds only from draft 2019-09 on. */
+        private Optional<String> inDefs(String id) {
+            JsonNode definition = source.root().path("$defs").path(id);
+            if (!id.equals(definition.path("$id").textValue())) {
+                return Optional.empty();
+            }
+            usesIdsInDefs = true;
+            return Optional.of(definition.toString());
         }
 
         @Override

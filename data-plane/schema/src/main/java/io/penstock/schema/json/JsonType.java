@@ -21,12 +21,15 @@ public final class JsonType implements PayloadType {
     private final IdentityHashMap<JsonNode, Schema> schemas;
     private final IdentityHashMap<JsonNode, JsonNode> targets;
     private final Map<String, BoundedPattern> patterns;
+    private final boolean usesIdsInDefs;
 
     JsonType(
             Schema root,
             IdentityHashMap<JsonNode, Schema> schemas,
             IdentityHashMap<JsonNode, JsonNode> targets,
-            Map<String, BoundedPattern> patterns) {
+            Map<String, BoundedPattern> patterns,
+            boolean usesIdsInDefs) {
+        this.usesIdsInDefs = usesIdsInDefs;
         this.root = root;
         this.schemas = schemas;
         this.targets = targets;
@@ -48,9 +51,12 @@ public final class JsonType implements PayloadType {
         out.writeRawValue(new String(payload.copy(), StandardCharsets.UTF_8));
     }
 
-    /** Whether a pattern has lookaround or emoji properties. */
-    public boolean hasPatternBeyondRe2() {
-        return patterns.values().stream().anyMatch(BoundedPattern::isBeyondRe2);
+    /** Describes what nodes of release 0.3.0 cannot compile in this schema, or returns null. */
+    public String newSyntax() {
+        if (patterns.values().stream().anyMatch(BoundedPattern::isBeyondRe2)) {
+            return "a pattern with lookaround or emoji properties";
+        }
+        return usesIdsInDefs ? "a $ref to an $id in $defs under an earlier draft" : null;
     }
 
     Subschema root() {

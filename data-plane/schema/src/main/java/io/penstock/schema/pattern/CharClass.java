@@ -24,9 +24,10 @@ final class CharClass {
 
     private static final int ASCII = 128;
     private static final int PROPERTY_VISITS = 24;
+    private static final IntPredicate[] NO_PROPERTIES = {};
     private static final int LAST = Character.MAX_CODE_POINT;
-    private static final Pattern PART =
-            Pattern.compile("(?s)\\\\(?:[pPx]\\{[^}]*+}|[pP].|x\\p{XDigit}{2}|0[0-7]{0,2}|.)|.");
+    private static final Pattern ESCAPE =
+            Pattern.compile("(?s)\\\\(?:[pPx]\\{[^}]*+}|[pP].|x\\p{XDigit}{2}|0[0-7]{0,2}|.)");
     private static final Map<String, int[]> SHORTHANDS = Map.of(
             "\\d", new int[] {'0', '9'},
             "\\D", new int[] {0, '0' - 1, '9' + 1, LAST},
@@ -45,14 +46,17 @@ final class CharClass {
 
     private final IntPredicate[] properties;
 
+    CharClass(int point) {
+        negated = false;
+        edges = new int[] {point, point + 1};
+        properties = NO_PROPERTIES;
+    }
+
     /** The text must be valid in RE2, apart from {@link #EMOJI_PROPERTIES}. */
     CharClass(String text) {
         negated = text.startsWith("[^");
         String members = text.startsWith("[") ? text.substring(negated ? 2 : 1, text.length() - 1) : text;
-        List<String> parts = new ArrayList<>();
-        for (Matcher part = PART.matcher(members); part.find(); ) {
-            parts.add(part.group());
-        }
+        List<String> parts = parts(members);
         List<int[]> ranges = new ArrayList<>();
         List<IntPredicate> named = new ArrayList<>();
         int at = 0;
@@ -73,7 +77,16 @@ final class CharClass {
             }
         }
         edges = merged(ranges);
-        properties = named.stream().distinct().toArray(IntPredicate[]::new);
+        properties = named.toArray(NO_PROPERTIES);
+    }
+
+    private static List<String> parts(String members) {
+        List<String> parts = new ArrayList<>();
+        for (int at = 0; at < members.length(); at += parts.getLast().length()) {
+            Matcher escape = members.charAt(at) == '\\' ? ESCAPE.matcher(members) : null;
+            parts.add(escape != null && escape.find(at) ? escape.group() : Character.toString(members.codePointAt(at)));
+        }
+        return parts;
     }
 
     private static int codePoint(String part) {

@@ -14,6 +14,7 @@ final class TermParser {
             "(?<repeat>[*+?]|\\{(?<min>0|[1-9]\\d{0,8})(?<range>,(?<max>0|[1-9]\\d{0,8})?)?})\\??";
 
     private static final Pattern REPEAT = Pattern.compile(REPEAT_SYNTAX);
+    private static final Term ANY = new Term.Chars(new CharClass("[^\\n]"));
 
     private final List<String> tokens;
     private final Map<String, Term> classes = new HashMap<>();
@@ -33,13 +34,13 @@ final class TermParser {
         List<Term> terms = new ArrayList<>();
         while (next < tokens.size()) {
             String token = tokens.get(next++);
-            Matcher repeat = REPEAT.matcher(token);
+            Matcher repeat = "*+?{".indexOf(token.charAt(0)) < 0 ? null : REPEAT.matcher(token);
             if (token.equals(")")) {
                 break;
             } else if (token.equals("|")) {
                 options.add(new Term.Sequence(terms));
                 terms = new ArrayList<>();
-            } else if (repeat.matches()) {
+            } else if (repeat != null && repeat.matches()) {
                 terms.add(repeat(terms.removeLast(), repeat));
             } else {
                 terms.add(single(token));
@@ -58,9 +59,11 @@ final class TermParser {
             case "$", "\\z" -> Term.Anchor.END;
             case "\\b" -> Term.Anchor.WORD_BOUNDARY;
             case "\\B" -> Term.Anchor.NO_WORD_BOUNDARY;
+            case "." -> ANY;
             default ->
-                classes.computeIfAbsent(
-                        token.equals(".") ? "[^\\n]" : token, text -> new Term.Chars(new CharClass(text)));
+                token.codePointCount(0, token.length()) == 1
+                        ? new Term.Chars(new CharClass(token.codePointAt(0)))
+                        : classes.computeIfAbsent(token, text -> new Term.Chars(new CharClass(text)));
         };
     }
 
