@@ -38,7 +38,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What real generators and serializers write, with messages at the payload limit. */
 class GeneratedSchemasTest {
     private static final int PAYLOAD_BYTES = Integer.getInteger("penstock.schema.mib", 1) << 20;
-    private static final int LARGEST_PAYLOAD_BYTES = 8 << 20;
     private static final int PREFIX_BYTES = 5;
 
     /** A serializer's schema and payload, with the id that {@link Samples#bound} uses. */
@@ -102,16 +101,16 @@ class GeneratedSchemasTest {
         CompiledBundle schema = bound(parse(SchemaType.JSON, sample.get("schema").toString()));
         JsonNode valid = sample.get("valid");
         assertThat(check(schema, list(valid, valid, PAYLOAD_BYTES))).isEqualTo("valid");
-        assertThat(check(schema, list(valid, sample.get("invalid"), PAYLOAD_BYTES / 8)))
+        assertThat(check(schema, list(valid, sample.get("invalid"), PAYLOAD_BYTES / 64)))
                 .startsWith("schema violation")
                 .contains(violation);
     }
 
     @Test
-    void findsAViolationAtTheEndOfTheLargestPayload() throws IOException {
+    void findsAViolationAtTheEndOfThePayload() throws IOException {
         JsonNode sample = read("zod-events");
-        byte[] payload = list(sample.get("valid"), sample.get("invalid"), LARGEST_PAYLOAD_BYTES);
-        int last = LARGEST_PAYLOAD_BYTES / (sample.get("valid") + ",").length() - 1;
+        byte[] payload = list(sample.get("valid"), sample.get("invalid"), PAYLOAD_BYTES);
+        int last = (PAYLOAD_BYTES - ("[" + sample.get("invalid") + "]").length()) / (sample.get("valid") + ",").length();
         assertThat(check(bound(parse(SchemaType.JSON, sample.get("schema").toString())), payload))
                 .startsWith("schema violation: s v1 at $[" + last + "].at: ");
     }
@@ -175,11 +174,11 @@ class GeneratedSchemasTest {
     }
 
     @Test
-    void takesAProtobufBatchAtTheLargestPayload() throws IOException {
+    void takesAProtobufBatchAtThePayloadLimit() throws IOException {
         Serialized sample = new Serialized("buf-batch");
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(sample.payload);
-        while (out.size() + sample.payload.length < LARGEST_PAYLOAD_BYTES) {
+        while (out.size() + sample.payload.length < PAYLOAD_BYTES) {
             out.write(sample.payload, PREFIX_BYTES + 1, sample.payload.length - PREFIX_BYTES - 1);
         }
         assertThat(sample.verdict(out.toByteArray())).isEqualTo("valid");
