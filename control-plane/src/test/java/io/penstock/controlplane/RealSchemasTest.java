@@ -88,7 +88,8 @@ class RealSchemasTest extends ApiTest {
         assertThat(tried.body().findValuesAsText("seq")).containsExactly("4");
         assertThat(publish("orders.created", "{}")).isZero();
         assertThat(publish("orders.created", "[" + "1,".repeat(200_000) + "1]")).isZero();
-        assertThat(publish("orders.created", "[" + "{},".repeat(300_000) + "1]")).isZero();
+        assertThat(publish("orders.created", "[" + "{},".repeat(300_000) + "1]"))
+                .isZero();
         Answer large = trial.apply(api);
         assertThat(large.body().findValuesAsText("seq")).contains("6").doesNotContain("7");
         assertThat(large.body().at("/warnings/0").asText()).startsWith("Messages too large for a trial: 1.");

@@ -98,7 +98,8 @@ class GeneratedSchemasTest {
             """)
     void checksEveryItemOfAListAtThePayloadLimit(String name, String violation) throws IOException {
         JsonNode sample = read(name);
-        CompiledBundle schema = bound(parse(SchemaType.JSON, sample.get("schema").toString()));
+        CompiledBundle schema =
+                bound(parse(SchemaType.JSON, sample.get("schema").toString()));
         JsonNode valid = sample.get("valid");
         assertThat(check(schema, list(valid, valid, PAYLOAD_BYTES))).isEqualTo("valid");
         assertThat(check(schema, list(valid, sample.get("invalid"), PAYLOAD_BYTES / 64)))
@@ -110,7 +111,8 @@ class GeneratedSchemasTest {
     void findsAViolationAtTheEndOfThePayload() throws IOException {
         JsonNode sample = read("zod-events");
         byte[] payload = list(sample.get("valid"), sample.get("invalid"), PAYLOAD_BYTES);
-        int last = (PAYLOAD_BYTES - ("[" + sample.get("invalid") + "]").length()) / (sample.get("valid") + ",").length();
+        int last =
+                (PAYLOAD_BYTES - ("[" + sample.get("invalid") + "]").length()) / (sample.get("valid") + ",").length();
         assertThat(check(bound(parse(SchemaType.JSON, sample.get("schema").toString())), payload))
                 .startsWith("schema violation: s v1 at $[" + last + "].at: ");
     }
@@ -129,8 +131,9 @@ class GeneratedSchemasTest {
     void warnsOfTheTupleThatPydanticLeavesUnchecked() throws IOException {
         assertThat(SchemaParser.warnings(
                         SchemaType.JSON, read("pydantic-orders").get("schema").toString()))
-                .containsExactly("prefixItems at $.$defs.Order.properties.place is not checked, because a schema without"
-                        + " $schema is draft 7. To check it, set \"$schema\": \"https://json-schema.org/draft/2020-12/schema\".");
+                .containsExactly(
+                        "prefixItems at $.$defs.Order.properties.place is not checked, because a schema without"
+                                + " $schema is draft 7. To check it, set \"$schema\": \"https://json-schema.org/draft/2020-12/schema\".");
         for (String name : List.of("zod-formats", "typebox-tree", "typebox-module", "typebox-closed")) {
             assertThat(SchemaParser.warnings(
                             SchemaType.JSON, read(name).get("schema").toString()))

@@ -17,8 +17,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PatternTest {
     private static final int SEEDS = Integer.getInteger("penstock.schema.seeds", 500);
     private static final List<String> ATOMS = words("a b 1 - . \\. \\d \\D \\w \\W [ab] [^a] [a-c1] [\\d-] [^\\W_]");
-    private static final List<String> RE2_ATOMS = words("a b é 😀 . \\n \\012 \\x61 \\x{1F600} \\pL \\P{L} \\p{^Ll} \\W ] } {x"
-            + " a{01} [\\d-z] [-a] [a-] [+--] [^\\p{Lu}\\d] [à-ü😀] [\\]\\-] [^\\S\\n] [a-cb-d_] \\b \\B \\A \\z ^ $");
+    private static final List<String> RE2_ATOMS = words(
+            "a b é 😀 . \\n \\012 \\x61 \\x{1F600} \\pL \\P{L} \\p{^Ll} \\W ] } {x"
+                    + " a{01} [\\d-z] [-a] [a-] [+--] [^\\p{Lu}\\d] [à-ü😀] [\\]\\-] [^\\S\\n] [a-cb-d_] \\b \\B \\A \\z ^ $");
     private static final List<String> REPEATS = words("* + ? *? {2} {0} {1,} {2,} {0,2} {1,3}?");
 
     private static List<String> words(String text) {
@@ -42,7 +43,9 @@ class PatternTest {
             } else if (kind == 5) {
                 text.append(among(words("| | ^ $"), random));
             } else if (kind < 9) {
-                text.append('(').append(pattern(random, atoms, looks, depth - 1)).append(')');
+                text.append('(')
+                        .append(pattern(random, atoms, looks, depth - 1))
+                        .append(')');
             } else if (kind < 11) {
                 text.append(among(words("(?= (?!"), random))
                         .append(pattern(random, atoms, true, depth - 1))
@@ -90,8 +93,11 @@ class PatternTest {
 
     @Test
     void agreesWithTheJdkOnLookaround() {
-        compare(ATOMS, true, words("a a b 1 - ."), source -> Pattern.compile(source)
-                .asPredicate());
+        compare(
+                ATOMS,
+                true,
+                words("a a b 1 - ."),
+                source -> Pattern.compile(source).asPredicate());
     }
 
     @ParameterizedTest

@@ -94,9 +94,11 @@ class ProtobufTest {
 
     @Test
     void onlyTheVariantTypeNeedsUpgradedNodes() {
-        assertThat(bound(proto("import 'confluent/type/variant.proto'; message M {}")).newSyntax())
+        assertThat(bound(proto("import 'confluent/type/variant.proto'; message M {}"))
+                        .newSyntax())
                 .isEqualTo("s v1 has an import of confluent/type/variant.proto");
-        assertThat(bound(proto("import 'confluent/type/decimal.proto'; message M {}")).newSyntax())
+        assertThat(bound(proto("import 'confluent/type/decimal.proto'; message M {}"))
+                        .newSyntax())
                 .isNull();
     }
 

@@ -16,7 +16,8 @@ public final class RegistryBodies {
     static final String V1_JSON = "application/vnd.schemaregistry.v1+json";
     static final String ANY_VERSION_JSON = "application/vnd.schemaregistry+json";
     static final String FORMAT = "`serialized` returns Protobuf as a file descriptor in base64.";
-    private static final String WARNINGS = "The keywords that have no effect. Left out if there are none, and in lists.";
+    private static final String WARNINGS =
+            "The keywords that have no effect. Left out if there are none, and in lists.";
 
     private RegistryBodies() {}
 
@@ -68,8 +69,7 @@ public final class RegistryBodies {
 
             boolean deleted,
 
-            @JsonInclude(JsonInclude.Include.NON_EMPTY)
-            @Doc(value = WARNINGS, optional = true)
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) @Doc(value = WARNINGS, optional = true)
             List<String> warnings) {}
 
     @Schema
@@ -82,8 +82,7 @@ public final class RegistryBodies {
             @Doc("The reasons, each with the version and the path.")
             List<String> messages,
 
-            @JsonInclude(JsonInclude.Include.NON_EMPTY)
-            @Doc(value = WARNINGS, optional = true)
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) @Doc(value = WARNINGS, optional = true)
             List<String> warnings) {}
 
     @Schema

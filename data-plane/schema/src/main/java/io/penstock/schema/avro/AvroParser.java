@@ -255,7 +255,8 @@ public final class AvroParser {
             // Avro's Java library does not check namespaces, and Debezium derives them from topic names.
             irregular |= !isName(parts[i]);
             if (rules == Rules.NEW && !NAMESPACE_PART.matcher(parts[i]).matches()) {
-                throw source.mistake(node, "'" + parts[i] + "' is not part of a namespace: use letters, digits, _ and -");
+                throw source.mistake(
+                        node, "'" + parts[i] + "' is not part of a namespace: use letters, digits, _ and -");
             }
         }
         identifier(node, parts[parts.length - 1]);

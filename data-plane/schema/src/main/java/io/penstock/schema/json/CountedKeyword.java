@@ -44,7 +44,8 @@ final class CountedKeyword implements KeywordValidator {
     /** Returns the steps that a keyword takes for a value. Patterns charge themselves. */
     static ToLongFunction<JsonNode> cost(String keyword, JsonNode argument) {
         return switch (keyword) {
-            case "enum", "const", "uniqueItems", "multipleOf", "$ref", "not", "if", "anyOf", "oneOf", "pattern" -> _ -> 0;
+            case "enum", "const", "uniqueItems", "multipleOf", "$ref", "not", "if", "anyOf", "oneOf", "pattern" ->
+                _ -> 0;
             case "type" -> value -> argument.size() + (1L + argument.size()) * ValueKeywords.numberSteps(value);
             case "minimum", "maximum", "exclusiveMinimum", "exclusiveMaximum" ->
                 value -> ValueKeywords.numberSteps(value) + ValueKeywords.numberSteps(argument);

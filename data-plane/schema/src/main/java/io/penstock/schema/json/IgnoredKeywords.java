@@ -44,7 +44,8 @@ public final class IgnoredKeywords {
 
     private IgnoredKeywords(JsonSource source) {
         JsonNode declared = source.root().path("$schema");
-        Dialect dialect = MetaSchemas.dialect(declared.asText(Dialects.getDraft7().getId()), source);
+        Dialect dialect =
+                MetaSchemas.dialect(declared.asText(Dialects.getDraft7().getId()), source);
         draft = switch (dialect.getSpecificationVersion()) {
             case DRAFT_4 -> 4;
             case DRAFT_6 -> 6;

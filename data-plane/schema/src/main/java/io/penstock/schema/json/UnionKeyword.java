@@ -34,8 +34,9 @@ final class UnionKeyword implements KeywordValidator {
 
     /** Looks for the strings, once all references are resolved. */
     void index(JsonType document, Budget budget) {
-        List<Subschema> all =
-                branches.valueStream().map(node -> new Subschema(document, node)).toList();
+        List<Subschema> all = branches.valueStream()
+                .map(node -> new Subschema(document, node))
+                .toList();
         if (all.size() < 2 || !branches.isArray() || indexBy(null, all, budget)) {
             return;
         }
