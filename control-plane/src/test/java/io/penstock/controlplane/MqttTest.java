@@ -171,9 +171,9 @@ class MqttTest extends PlanTest {
         bean(TestingBroker.class).startMqtt(tenant.account());
         Answer plan = tenant.api().delete(tenant.accountPath() + "?dry_run=true", "If-Match", "*");
         assertThat(List.of(plan.text("affected.streams"), plan.text("affected.bytes")))
-                .containsExactly("0", "100");
-        assertThat(setLimits(tenant, tenant.account(), storage(99)).code()).isEqualTo("limit_below_usage");
-        succeeded(setLimits(tenant, tenant.account(), storage(100)));
+                .containsExactly("0", "200");
+        assertThat(setLimits(tenant, tenant.account(), storage(199)).code()).isEqualTo("limit_below_usage");
+        succeeded(setLimits(tenant, tenant.account(), storage(200)));
     }
 
     @Test
