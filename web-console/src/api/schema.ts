@@ -501,7 +501,7 @@ export interface paths {
         };
         /**
          * List an account's dead letters
-         * @description By dead-letter stream, and newest first within one. Looks in the streams that take a consumer's `dead_letter_subject`, and in those that `set-up-dead-letters` made, so the dead letters of a deleted consumer stay findable. With `stream` and `consumer` of an existing consumer it looks only at that one's subject. `page[size]` at most 100. A page can be short or empty and still have a next one.
+         * @description By dead-letter stream, and newest first within one. Looks in the streams that take a consumer's `dead_letter_subject`, and in those that `set-up-dead-letters` made, so the dead letters of a deleted consumer stay findable. With `stream` and `consumer` of an existing consumer it looks at that one's subject, and then at the rest of its dead-letter stream. `page[size]` at most 100. A page can be short or empty and still have a next one.
          */
         get: operations["listDeadLetters"];
         put?: never;

@@ -113,6 +113,25 @@ class DeadLettersTest extends ApiTest {
     }
 
     @Test
+    void listsAndDiscardsAConsumersDeadLettersUnderAnEarlierSubject() {
+        setUp("b", Map.of());
+        die("dead.S.b", "b", "terminated", "1");
+        die("dead.S.a", "a", "terminated", "2");
+        patch(Map.of("dead_letter_subject", "dead.later"));
+        die("dead.later", "b", "terminated", "3");
+
+        String ofB = "/dead-letters?stream=S&consumer=b&page[size]=1";
+        assertThat(walk(ofB, "stream_seq")).containsExactly("3", "1");
+        assertThat(walk(ofB + "&dead_letter_stream=DEAD_LETTERS", "stream_seq")).containsExactly("3", "1");
+        Map<String, Object> all =
+                Map.of("dead_letter_stream", "DEAD_LETTERS", "stream", "S", "consumer", "b", "all", true);
+        assertThat(api.post(tenant.accountPath() + "/dead-letters/actions/discard", all)
+                        .text("discarded"))
+                .isEqualTo("2");
+        assertThat(walk("/dead-letters?page[size]=9", "stream_seq")).containsExactly("2");
+    }
+
+    @Test
     void oneCallLooksAtAThousandMessagesAndTheNextGoesOn() {
         setUp("a", Map.of());
         die("dead.S.a", "a", "terminated", "1");

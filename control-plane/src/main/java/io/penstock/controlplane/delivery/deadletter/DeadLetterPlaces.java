@@ -41,11 +41,29 @@ public class DeadLetterPlaces {
         this.statuses = statuses;
     }
 
-    /** Where to look for dead letters: a stream, and a subject or {@code >}. */
-    record Place(StreamAccess.Found stream, String subject) {
+    /**
+     * Where to look for dead letters: a stream, and a subject or {@code >}.
+     *
+     * @param others whether it is all of the stream but that subject
+     */
+    record Place(StreamAccess.Found stream, String subject, boolean others) {
+        Place(StreamAccess.Found stream, String subject) {
+            this(stream, subject, false);
+        }
+
+        /** The subjects to read. */
+        String pattern() {
+            return others ? ">" : subject;
+        }
+
+        /** Whether a message that was read with {@link #pattern} belongs to this place. */
+        boolean has(String messageSubject) {
+            return !others || !subject.equals(messageSubject);
+        }
+
         /** Orders places. Neither names nor subjects contain a space. */
         String key() {
-            return stream.name() + " " + subject;
+            return stream.name() + " " + subject + (others ? " >" : "");
         }
     }
 
@@ -60,7 +78,7 @@ public class DeadLetterPlaces {
         Optional<Place> own = subjectOf(account, filter)
                 .flatMap(subject -> holder(account, subject, permission).map(stream -> place(stream, subject)));
         if (own.isPresent()) {
-            return List.of(own.get());
+            return withEarlierSubjects(own.get());
         }
         List<StreamAccess.Found> streams = access.list(account, null, StreamKind.STREAM, permission, false);
         List<StreamAccess.Found> origins = streams.stream()
@@ -81,13 +99,22 @@ public class DeadLetterPlaces {
                 .toList();
     }
 
-    /** The part of one stream that may have dead letters for the filter. */
-    Place in(String account, String stream, DeadLetterFilter filter, Permission permission) {
-        StreamAccess.Found found = access.find(account, stream, permission);
-        return subjectOf(account, filter)
-                .filter(found::takes)
-                .map(subject -> place(found, subject))
-                .orElseGet(() -> new Place(found, ">"));
+    /** The parts of one stream that may have dead letters for the filter, in order of keys. */
+    List<Place> in(String account, String stream, DeadLetterFilter filter, Permission permission) {
+        Place whole = whole(account, stream, permission);
+        return withEarlierSubjects(subjectOf(account, filter)
+                .filter(whole.stream()::takes)
+                .map(subject -> place(whole.stream(), subject))
+                .orElse(whole));
+    }
+
+    Place whole(String account, String stream, Permission permission) {
+        return new Place(access.find(account, stream, permission), ">");
+    }
+
+    /** A consumer's present subject comes first, so that other consumers' letters do not delay the first page. */
+    private static List<Place> withEarlierSubjects(Place own) {
+        return own.subject().equals(">") ? List.of(own) : List.of(own, new Place(own.stream(), own.subject(), true));
     }
 
     /** A page of consumers. The cursor is a stream and a consumer, or a stream alone when all of its consumers were seen. */

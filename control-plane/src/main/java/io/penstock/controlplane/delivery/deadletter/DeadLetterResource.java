@@ -137,8 +137,8 @@ public class DeadLetterResource {
             description = "By dead-letter stream, and newest first within one. Looks in the streams that take a "
                     + "consumer's `dead_letter_subject`, and in those that `set-up-dead-letters` made, so the "
                     + "dead letters of a deleted consumer stay findable. With `stream` and `consumer` of an "
-                    + "existing consumer it looks only at that one's subject. `page[size]` at most 100. A page "
-                    + "can be short or empty and still have a next one.")
+                    + "existing consumer it looks at that one's subject, and then at the rest of its dead-letter "
+                    + "stream. `page[size]` at most 100. A page can be short or empty and still have a next one.")
     public Paging.Page<DeadLetter> list(
             @PathParam("account") String account,
             @QueryParam("stream") @Doc("Only those from this stream.") String stream,
@@ -167,7 +167,7 @@ public class DeadLetterResource {
         DeadLetterFilter filter = new DeadLetterFilter(stream, consumer, reason);
         List<DeadLetterPlaces.Place> where = deadLetterStream == null
                 ? places.of(account, filter, Permission.MESSAGES_READ)
-                : List.of(places.in(account, deadLetterStream, filter, Permission.MESSAGES_READ));
+                : places.in(account, deadLetterStream, filter, Permission.MESSAGES_READ);
         StreamSubjects.Page<DeadLetter> page = letters.list(account, where, filter, window, preview);
         return paging.page(window, page.rows(), page.next());
     }
@@ -187,7 +187,7 @@ public class DeadLetterResource {
         DiscardRequest form = body.read();
         Selection selection = Selection.of(form.sequences(), form.all());
         DeadLetterFilter filter = new DeadLetterFilter(form.stream(), form.consumer(), null);
-        DeadLetterPlaces.Place place = places.in(account, form.deadLetterStream(), filter, Permission.STREAMS_WRITE);
+        DeadLetterPlaces.Place place = places.whole(account, form.deadLetterStream(), Permission.STREAMS_WRITE);
         long from = form.startSeq() == null ? 1 : Long.parseLong(form.startSeq());
         if (dryRun) {
             return DryRuns.answer(letters.discard(account, place, filter, selection, from, true));

@@ -53,8 +53,10 @@ class DeadLetters {
                 }
                 int wanted = window.size() - rows.size();
                 Browser.Result read = browser.backward(
-                        new Browser.Query(account, stream, place.subject(), preview), Long.parseLong(before), wanted);
-                read.messages().forEach(message -> filter.apply(stream, message).ifPresent(rows::add));
+                        new Browser.Query(account, stream, place.pattern(), preview), Long.parseLong(before), wanted);
+                read.messages().stream()
+                        .filter(message -> place.has(message.subject()))
+                        .forEach(message -> filter.apply(stream, message).ifPresent(rows::add));
                 // A short read that has not reached the start has used up the browser's own budget.
                 boolean exhausted = read.messages().size() < wanted && read.next() != null;
                 visited += exhausted ? MAX_VISITED : Math.max(1, read.messages().size());
@@ -76,7 +78,7 @@ class DeadLetters {
         String stream = place.stream().name();
         Browser.Result read = switch (selection) {
             case Selection.All() ->
-                browser.forward(new Browser.Query(account, stream, place.subject(), 0), from, MAX_VISITED);
+                browser.forward(new Browser.Query(account, stream, place.pattern(), 0), from, MAX_VISITED);
             case Selection.Some(List<Long> sequences) -> new Browser.Result(at(account, stream, sequences), null);
         };
         List<Long> doomed = read.messages().stream()
