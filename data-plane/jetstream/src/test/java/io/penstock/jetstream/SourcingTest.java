@@ -242,6 +242,29 @@ class SourcingTest {
     }
 
     @Test
+    void anOriginThatChangesToInterestKeepsWhatItsCopiesLack() {
+        create("O", "'retention':'limits'");
+        create("T", "'sources':[{'name':'O'}],'max_msgs':2,'discard':'new'");
+        create("M", "'mirror':{'name':'O'}");
+        publish("O", "1", "2", "3");
+        assertThat(update("O", "'retention':'interest'").has("error")).isFalse();
+        publish("O", "4");
+        node.loop.advance(20 * SECOND);
+        assertThat(payloads("T")).containsExactly("1", "2");
+        assertThat(payloads("M")).containsExactly("1", "2", "3", "4");
+        assertThat(payloads("O")).contains("3", "4");
+        node.crash();
+        twoSeconds();
+        node.api("STREAM.PURGE.T", "");
+        node.loop.advance(10 * SECOND);
+        assertThat(payloads("T")).containsExactly("3", "4");
+        assertThat(payloads("O")).isEmpty();
+        node.api("STREAM.DELETE.T", "");
+        node.api("STREAM.DELETE.M", "");
+        assertThat(node.stream("O").machine().consumers()).isEmpty();
+    }
+
+    @Test
     void aFullStreamStallsTheCopyAndTakesTheRestAsRoomIsMade() {
         create("Q", "'retention':'workqueue'");
         publish("Q", "1", "2", "3", "4", "5");

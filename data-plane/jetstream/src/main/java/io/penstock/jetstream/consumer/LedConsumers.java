@@ -121,6 +121,9 @@ public final class LedConsumers implements StreamEvents {
         if (next.retention() != machine.config().retention()) {
             active.forEach(ConsumerLeader::trackProgress);
             logProgress();
+            if (next.retention() == RetentionPolicy.INTEREST && context.group().clusterUpToDate()) {
+                CopyConsumers.makeDurable(context);
+            }
         }
     }
 
