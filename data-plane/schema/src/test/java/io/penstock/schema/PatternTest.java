@@ -7,6 +7,7 @@ import io.penstock.schema.format.Budget;
 import io.penstock.schema.pattern.BoundedPattern;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -112,6 +113,18 @@ class PatternTest {
         assertThat(pattern.isBeyondRe2()).isTrue();
         assertThat(pattern.matches(matching, new Budget(1_000))).isTrue();
         assertThat(pattern.matches(other, new Budget(1_000))).isFalse();
+    }
+
+    @Test
+    void theFirstMatchBuildsTheAutomatonAndPaysWithATurnButNoSteps() {
+        BoundedPattern pattern = compile("a{1000}b{1000}c{1000}d{995}");
+        AtomicInteger pauses = new AtomicInteger();
+        Budget first = Budget.forMessage(0, pauses::incrementAndGet);
+        Budget second = Budget.forMessage(0, pauses::incrementAndGet);
+        assertThat(pattern.matches("a", first)).isFalse();
+        assertThat(pattern.matches("a", second)).isFalse();
+        assertThat(pauses).hasValue(1);
+        assertThat(first.used()).isEqualTo(second.used());
     }
 
     @Test

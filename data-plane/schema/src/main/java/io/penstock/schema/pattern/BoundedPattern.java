@@ -31,8 +31,12 @@ public final class BoundedPattern {
     private static final java.util.regex.Pattern EMOJI_PROPERTY = java.util.regex.Pattern.compile(
             "(?<=\\\\[pP]\\{)(?:" + String.join("|", CharClass.EMOJI_PROPERTIES.keySet()) + ")(?=})");
 
-    private final Automaton automaton;
+    private final String source;
+    private final long buildSteps;
     private final boolean beyondRe2;
+
+    /** Built by the first match, because a check can pause and compiling cannot. Threads may each build one. */
+    private volatile Automaton automaton;
 
     /** Throws {@link IllegalArgumentException} for a pattern that cannot be used. */
     public BoundedPattern(String source, Budget budget) {
@@ -47,7 +51,8 @@ public final class BoundedPattern {
         }
         String forRe2 = EMOJI_PROPERTY.matcher(withoutLookaround).replaceAll("Z");
         long unicodeClasses = source.split("\\\\[pP]", -1).length - 1L;
-        budget.spend(50 + 5 * size.total + forRe2.length() + unicodeClasses * UNICODE_CLASS_STEPS);
+        buildSteps = 50 + 5 * size.total + forRe2.length() + unicodeClasses * UNICODE_CLASS_STEPS;
+        budget.spend(buildSteps);
         try {
             var _ = Pattern.compile(forRe2);
         } catch (PatternSyntaxException e) {
@@ -55,11 +60,19 @@ public final class BoundedPattern {
                     "the pattern is not valid in RE2: " + e.getDescription() + ": " + e.getPattern(), e);
         }
         beyondRe2 = !forRe2.equals(String.join("", tokens));
-        automaton = new Automaton(TermParser.parse(tokens), false);
+        this.source = source;
     }
 
     /** Returns whether any part of the value matches. */
     public boolean matches(String value, Budget budget) {
+        if (automaton == null) {
+            List<String> tokens = TOKEN.matcher(source)
+                    .results()
+                    .map(token -> translate(token.group()))
+                    .toList();
+            automaton = new Automaton(TermParser.parse(tokens), false);
+            budget.pace(buildSteps);
+        }
         return automaton.find(value, budget);
     }
 
