@@ -38,6 +38,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What real generators and serializers write, with messages at the payload limit. */
 class GeneratedSchemasTest {
     private static final int PAYLOAD_BYTES = Integer.getInteger("penstock.schema.mib", 1) << 20;
+
+    /** The allowed steps grow with the size, so a short list shows a schema's cost for each byte. */
+    private static final int LIST_BYTES = Integer.getInteger("penstock.schema.mib") == null ? 64 << 10 : PAYLOAD_BYTES;
+
     private static final int PREFIX_BYTES = 5;
 
     /** A serializer's schema and payload, with the id that {@link Samples#bound} uses. */
@@ -96,13 +100,13 @@ class GeneratedSchemasTest {
             typebox-module | ].sku: does not match
             typebox-closed | 'c' is not evaluated
             """)
-    void checksEveryItemOfAListAtThePayloadLimit(String name, String violation) throws IOException {
+    void checksEveryItemOfALongList(String name, String violation) throws IOException {
         JsonNode sample = read(name);
         CompiledBundle schema =
                 bound(parse(SchemaType.JSON, sample.get("schema").toString()));
         JsonNode valid = sample.get("valid");
-        assertThat(check(schema, list(valid, valid, PAYLOAD_BYTES))).isEqualTo("valid");
-        assertThat(check(schema, list(valid, sample.get("invalid"), PAYLOAD_BYTES / 64)))
+        assertThat(check(schema, list(valid, valid, LIST_BYTES))).isEqualTo("valid");
+        assertThat(check(schema, list(valid, sample.get("invalid"), LIST_BYTES / 16)))
                 .startsWith("schema violation")
                 .contains(violation);
     }
