@@ -15,7 +15,7 @@ export function SchemaWarnings({ warnings }: { warnings: readonly string[] | und
   if (!warnings?.length) return null;
   return (
     <Note tone="watch" role="status" title="Parts of this schema are not checked">
-      <ul className="break">
+      <ul className="break stack">
         {warnings.map((warning) => (
           <li key={warning}>{warning}</li>
         ))}
