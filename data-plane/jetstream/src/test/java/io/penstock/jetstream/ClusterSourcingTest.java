@@ -76,6 +76,21 @@ class ClusterSourcingTest {
     }
 
     @Test
+    void anOriginThatChangesToInterestWaitsForItsMirror() {
+        cluster.awaitGroups(3);
+        cluster.create("O", 3, "");
+        cluster.api("STREAM.CREATE.M", json("{'name':'M','num_replicas':3,'mirror':{'name':'O'}}"));
+        cluster.nodes.run(5 * SECOND);
+        cluster.publish("O.a", "1", "1");
+        cluster.update("O", 3, "O.>", json("'retention':'interest'"));
+        cluster.publish("O.a", "2", "2");
+        assertThat(cluster.info("O").at("/state/messages").asInt()).isEqualTo(2);
+        cluster.nodes.run(10 * SECOND);
+        assertThat(cluster.info("M").at("/state/messages").asInt()).isEqualTo(2);
+        assertThat(cluster.info("O").at("/state/messages").asInt()).isZero();
+    }
+
+    @Test
     void mirrorsAnOriginWithConsumerLimits() {
         cluster.awaitGroups(3);
         cluster.create("O", 3, json("'consumer_limits':{'max_ack_pending':10,'inactive_threshold':5000000000}"));
