@@ -164,7 +164,13 @@ class MqttDeviceWireTest extends MqttCases {
         for (String foreign : List.of("_INBOX/a", "valve/open")) {
             Publish request = Publish.of("loop", "m", 1).with(Property.RESPONSE_TOPIC, foreign);
             assertThat(client.publish(request)).as(foreign).isEqualTo(DENIED);
-            assertThat(open().handshake(byJwt(device).will(request))).hasToString("CONNACK 0x87");
+            String reason = "the response topic " + foreign + " is not one of this device's topics";
+            client.send(request, 900);
+            assertThat(client.expect(Packet.Type.PUBACK, 900).values(Property.REASON_STRING))
+                    .hasToString("[" + reason + "]");
+            Packet refused = open().handshake(byJwt(device).will(request));
+            assertThat(refused.reason()).isEqualTo(DENIED);
+            assertThat(refused.values(Property.REASON_STRING)).hasToString("[" + reason + "]");
         }
         client.publish(Publish.of("loop", "own", 1).with(Property.RESPONSE_TOPIC, "commands/other"));
         assertReceives(client, "loop=own q1");

@@ -232,8 +232,8 @@ public final class MqttConnection extends UserConnection {
             String subject = message.subject();
             // The server publishes the will, and must not lend its own rights to an API request.
             if (verdict == Publisher.Verdict.DENIED || subject.startsWith("$JS.") || subject.startsWith("$SYS.REQ.")) {
-                throw new PacketException(
-                        Reason.NOT_AUTHORIZED, "this user may not publish a will to " + MqttTopics.toTopic(subject));
+                Refusal refusal = Refusal.denied(permissions(), "publish a will", subject, message.reply());
+                throw new PacketException(refusal.reason(), refusal.text());
             }
             return verdict == Publisher.Verdict.ROUTE
                     ? new Will(

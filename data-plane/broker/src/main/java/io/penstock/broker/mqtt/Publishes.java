@@ -15,7 +15,6 @@ import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.transport.Slice;
 import io.penstock.protocol.SubjectHash;
 import io.penstock.protocol.mqtt.MqttHeaders;
-import io.penstock.protocol.mqtt.MqttTopics;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -147,11 +146,7 @@ final class Publishes {
             case ROUTE -> add(packet, new MqttMessage(subject, packet.headers, packet.payload.toArray()), null);
             case DROPPED -> add(packet, null, null);
             case DENIED ->
-                refuse(
-                        packet,
-                        subject,
-                        new Refusal(
-                                Reason.NOT_AUTHORIZED, "this user may not publish to " + MqttTopics.toTopic(subject)));
+                refuse(packet, subject, Refusal.denied(connection.permissions(), "publish", subject, packet.reply));
             case RESTRICTED ->
                 add(packet, null, new Refusal(Reason.QUOTA_EXCEEDED, "the account is restricted and cannot publish"));
         }
