@@ -66,5 +66,13 @@ class RealMqttDeadLettersTest extends PlanTest {
                         .text("discarded"))
                 .isEqualTo("1");
         assertThat(tenant.api().get(letters).body().path("data")).isEmpty();
+
+        // A message of the account's whole payload limit has no room for headers.
+        String limit = tenant.api().get(tenant.accountPath()).text("limits.payload_bytes");
+        String full = "head -c " + limit + " /dev/zero | " + publish.replace("-m hello", "-s");
+        assertThat(RealMqttTest.run(full)).isEmpty();
+        succeeded(tenant.api().patch(stream, Map.of("max_msg_size", Long.valueOf(limit)), "If-Match", "*"));
+        assertThat(tenant.api().post(send, Map.of("all", true)).text("sent")).isEqualTo("1");
+        RealClient.until(tenant.api(), stream, "state.messages", "3");
     }
 }

@@ -212,6 +212,11 @@ public class NatsBroker implements Broker {
         }
     }
 
+    /** Whether {@link #requireFits} refused a message, which was therefore not sent. */
+    public static boolean isTooLarge(ProblemException problem) {
+        return problem.code() == ErrorCode.BROKER_REJECTED && problem.params().get("limit") instanceof Long;
+    }
+
     private static boolean fits(Connection connection, Headers headers, byte[] payload) {
         long limit = connection.getMaxPayload();
         return limit <= 0 || size(headers, payload) <= limit;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.Messaging;
 import io.penstock.controlplane.clients.broker.MqttStorage;
+import io.penstock.controlplane.clients.broker.NatsBroker;
 import io.penstock.controlplane.clients.broker.Parallel;
 import io.penstock.controlplane.clients.broker.RawMessage;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
@@ -27,6 +28,7 @@ import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -39,6 +41,7 @@ class MqttLetters {
     static final int MAX_BATCH = 100;
 
     private static final String STREAM = MqttStreams.DEAD_LETTERS;
+    private static final String MESSAGE_ID = "Nats-Msg-Id";
 
     private final JetStream jetStream;
     private final Browser browser;
@@ -150,14 +153,13 @@ class MqttLetters {
             return Optional.empty();
         }
         Map<String, List<String>> headers = shown.headersWithout(MqttDeadLetters.HEADER_PREFIX);
-        headers.remove(MqttHeaders.EXPIRES);
+        headers.keySet().removeAll(List.of(MqttHeaders.EXPIRES, MqttHeaders.QOS, MqttHeaders.RETAIN, MESSAGE_ID));
         // With this id, another attempt reaches neither MQTT subscribers nor the stream a second time.
         String id = "mqtt-dead-%x-%x-%x".formatted(letter.time().toEpochMilli(), letter.seq(), subject.hashCode());
-        headers.put("Nats-Msg-Id", List.of(id));
         try {
             Messaging.Outgoing message =
                     new Messaging.Outgoing(MqttTopics.SEND_PREFIX + subject, headers, letter.payload());
-            if (messaging.store(account, message).isEmpty()) {
+            if (store(account, message, id).isEmpty()) {
                 throw ProblemException.of(
                         ErrorCode.UNAVAILABLE, "The MQTT queue has no leader. Try again in a moment.");
             }
@@ -169,6 +171,20 @@ class MqttLetters {
         }
         var _ = delete(account, letter.seq());
         return Optional.empty();
+    }
+
+    /** Leaves the id out if the account's payload limit has no room for it. */
+    private Optional<JsonNode> store(String account, Messaging.Outgoing message, String id) {
+        Map<String, List<String>> headers = new LinkedHashMap<>(message.headers());
+        headers.put(MESSAGE_ID, List.of(id));
+        try {
+            return messaging.store(account, new Messaging.Outgoing(message.subject(), headers, message.payload()));
+        } catch (ProblemException problem) {
+            if (!NatsBroker.isTooLarge(problem)) {
+                throw problem;
+            }
+            return messaging.store(account, message);
+        }
     }
 
     long discard(String account, List<Long> sequences, boolean dryRun) {
