@@ -148,6 +148,7 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
                 listen: "127.0.0.1:%d"
                 include "bootstrap/operator.conf"
                 authorization { timeout: 10 }
+                max_payload: 8MB
                 resolver { type: full, dir: "%s", allow_delete: true }
                 jetstream { store_dir: "%s", max_file_store: 1TB, max_memory_store: 64GB }
                 %s
