@@ -130,7 +130,8 @@ class StandingTest extends PlanTest {
         Map<String, Object> device = Map.of("name", "d", "publish", List.of("a/#"));
         ids.put(
                 "device",
-                api.post(tenant.accountPath() + "/mqtt/devices", device, "Idempotency-Key", "device").text("device.id"));
+                api.post(tenant.accountPath() + "/mqtt/devices", device, "Idempotency-Key", "device")
+                        .text("device.id"));
         ids.put("rule", api.post(tenant.accountPath() + "/alert-rules", named).text("id"));
         tenant.token("viewer", "*");
         ids.put("service_account", api.get(org + "/service-accounts").text("data.0.id"));
