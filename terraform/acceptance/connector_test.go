@@ -28,7 +28,7 @@ func TestAccConnectorSecretsStayOutOfTheState(t *testing.T) {
 	client, suffix := stack(t)
 	const address, secret = "penstock_connector.orders", "never-in-the-state"
 	one, other := ownAddress(t), ownAddress(t)
-	first := strings.NewReplacer("kafka.example.com:9092", one, "kafka = {", "paused = true\nkafka = {\nmax_request_bytes = \"1MB\"").Replace(examples(t, suffix, "connector")) + fmt.Sprintf(`
+	first := strings.NewReplacer("kafka.example.com:9092", one, "kafka = {", "paused = true\nkafka = {\nmax_request_bytes = \"1000000\"").Replace(examples(t, suffix, "connector")) + fmt.Sprintf(`
 resource "penstock_connector" "hook" {
   account = penstock_account.orders.id
   name    = "hook"
