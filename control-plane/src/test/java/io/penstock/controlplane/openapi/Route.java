@@ -109,6 +109,9 @@ record Route(Method method, JsonNode components) {
                         parameter);
             }
         }
+        if (endpoint.dryRun()) {
+            addShared(out, "DryRun");
+        }
         if (method.getReturnType() == Paging.Page.class) {
             addShared(out, "PageSize");
             addShared(out, "PageAfter");

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.activity.connection;
 
+import io.penstock.controlplane.clients.command.DryRun;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.activity.connection.NodeQuestions.Operation;
@@ -195,7 +196,7 @@ public class ConnectionResource {
         access.require(account, Permission.CREDENTIALS_WRITE);
         Row row = one(account, id, Operation.GET);
         if (dryRun) {
-            return DryRuns.answer(DryRuns.action(
+            return DryRuns.answer(DryRun.action(
                     Map.of("connections", 1L), "The client can connect again while its credential is valid."));
         }
         audit.around(

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.activity.edge;
 
+import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRuns;
@@ -280,7 +281,7 @@ public class EdgeSiteResource {
         return idempotency.once(body.bytes(), () -> {
             sources.add(site.accountId, stream, form.edgeStream(), prefix, false);
             SiteViews.EdgeSite after = on(id, note).after();
-            return new Idempotency.Answer<>(200, after, after, after.etag(), null);
+            return new Answer<>(200, after, after, after.etag(), null);
         });
     }
 

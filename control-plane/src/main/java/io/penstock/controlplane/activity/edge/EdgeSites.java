@@ -98,7 +98,7 @@ class EdgeSites {
         locator.add(site.id, scope.orgId(), accountId);
         sites.persistAndFlush(site);
         audit.success(scope, "edge_site.created", PATH + site.id, Map.of("name", site.name, "domain", site.domain));
-        return Outcome.created(views.site(scope, site));
+        return Outcome.of(views.site(scope, site));
     }
 
     private void requireRoom(Scope scope, AccountEntity account) {

@@ -1,5 +1,10 @@
 package io.penstock.controlplane.clients.command;
 
+import io.penstock.support.problem.ProblemException;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.claims.NKeys;
+import io.penstock.claims.KeyType;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Instant;
 import java.util.List;
@@ -14,4 +19,18 @@ public record DryRun(
         JsonNode changes,
         Map<String, Object> affected,
         List<String> warnings,
-        Instant restorableUntil) {}
+        Instant restorableUntil) {
+
+    /** A dry run of something that is no object: an action. */
+    public static DryRun action(Map<String, Object> affected, String... warnings) {
+        return new DryRun(true, JsonNodeFactory.instance.arrayNode(), affected, List.of(warnings), null);
+    }
+
+    /** For dry runs, which do not reach the same check in account-service. The key may be null. */
+    public static void requireKey(KeyType type, String field, String publicKey) {
+        if (publicKey != null && !NKeys.isPublicKey(type, publicKey)) {
+            throw ProblemException.invalidField(
+                    ErrorCode.VALIDATION_FAILED, field, "checksum", "the key's checksum is wrong; copy it again");
+        }
+    }
+}

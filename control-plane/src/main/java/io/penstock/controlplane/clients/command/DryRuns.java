@@ -76,19 +76,6 @@ public class DryRuns {
                 true, Views.changes(before, after), outcome.affected(), outcome.warnings(), outcome.restorableUntil());
     }
 
-    /** A dry run of something that is no object: an action. */
-    public static DryRun action(Map<String, Object> affected, String... warnings) {
-        return new DryRun(true, JsonNodeFactory.instance.arrayNode(), affected, List.of(warnings), null);
-    }
-
-    /** For dry runs, which do not reach the same check in account-service. The key may be null. */
-    public static void requireKey(KeyType type, String field, String publicKey) {
-        if (publicKey != null && !NKeys.isPublicKey(type, publicKey)) {
-            throw ProblemException.invalidField(
-                    ErrorCode.VALIDATION_FAILED, field, "checksum", "the key's checksum is wrong; copy it again");
-        }
-    }
-
     private JsonNode shown(Object view) {
         if (view == null) {
             return json.createObjectNode();

@@ -1,2 +1,2 @@
-/** Runs a change in a transaction, either for real or as a dry run. */
+/** Runs REST changes, with their dry runs, idempotency and audit events. */
 package io.penstock.controlplane.clients.command;

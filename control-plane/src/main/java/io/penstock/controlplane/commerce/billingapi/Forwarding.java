@@ -1,5 +1,6 @@
 package io.penstock.controlplane.commerce.billingapi;
 
+import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -127,7 +128,7 @@ public class Forwarding {
             String location = answer.status() == 201 && etag != null
                     ? "/v1" + change.path() + BillingPaths.of(made.path("id").asText())
                     : null;
-            return new Idempotency.Answer<>(answer.status(), made, made, etag, location);
+            return new Answer<>(answer.status(), made, made, etag, location);
         });
     }
 

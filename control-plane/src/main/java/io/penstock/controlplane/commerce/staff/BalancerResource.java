@@ -1,5 +1,6 @@
 package io.penstock.controlplane.commerce.staff;
 
+import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.accountservice.AccountService.ClusterCommand;
@@ -128,7 +129,7 @@ public class BalancerResource {
             try {
                 JsonNode cluster = call(action, why -> accountService.changeCluster(why, command));
                 audit.end(event, true);
-                return new Idempotency.Answer<>(200, cluster, cluster, null, null);
+                return new Answer<>(200, cluster, cluster, null, null);
             } catch (ProblemException problem) {
                 if (problem.code().status() < 500) {
                     audit.end(event, false);

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.delivery.connector;
 
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.connectorapi.ConnectorConsumer;
 import io.penstock.connectorapi.Definition;
 import io.penstock.connectorapi.SealRequest;
@@ -86,11 +87,11 @@ class Connectors {
         String region = admit(account, id, draft.settings());
         return dryRuns.of(
                 account,
-                scope -> Outcome.created(rows.insert(scope, account, id, region, draft.unsealed())
+                scope -> Outcome.of(rows.insert(scope, account, id, region, draft.unsealed())
                         .view()));
     }
 
-    Idempotency.Answer<Connector> create(String account, Draft draft) {
+    Answer<Connector> create(String account, Draft draft) {
         String id = ids.next("conn");
         Definition definition = draft.settings().definition();
         String region = admit(account, id, draft.settings());
@@ -107,7 +108,7 @@ class Connectors {
         return write(account, scope -> {
             ConnectorRow row = rows.insert(scope, account, id, region, settings);
             return idempotency.settle(
-                    new Idempotency.Answer<>(201, row.view(generated), row.view(), row.etag(), row.path()));
+                    new Answer<>(201, row.view(generated), row.view(), row.etag(), row.path()));
         });
     }
 

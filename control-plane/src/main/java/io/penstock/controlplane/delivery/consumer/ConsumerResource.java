@@ -1,5 +1,7 @@
 package io.penstock.controlplane.delivery.consumer;
 
+import io.penstock.controlplane.clients.command.DryRun;
+import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
@@ -131,7 +133,7 @@ public class ConsumerResource {
         }
         return idempotency.onceResuming(body.bytes(), earlier -> {
             ObjectNode made = consumers.create(account, stream, wanted, earlier);
-            return Idempotency.Answer.created(
+            return Answer.created(
                     made,
                     made.path("etag").asText(),
                     Consumers.path(account, stream, made.path("name").asText()));
@@ -303,12 +305,12 @@ public class ConsumerResource {
         JsonNode current = consumers.find(account, stream, consumer, Permission.CONSUMERS_WRITE);
         if (dryRun) {
             consumers.tryAction(account, current, action);
-            return DryRuns.answer(DryRuns.action(
+            return DryRuns.answer(DryRun.action(
                     Map.of("messages", current.path("num_pending").asText("0"))));
         }
         return idempotency.once(body, () -> {
             ObjectNode after = consumers.act(account, stream, consumer, action);
-            return new Idempotency.Answer<>(
+            return new Answer<>(
                     200, after, after, after.path("etag").asText(), null);
         });
     }

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.delivery.deadletter;
 
+import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.DryRuns;
@@ -168,7 +169,7 @@ public class DeadLetterActionResource {
     private <T> RestResponse<T> once(byte[] body, Supplier<T> work) {
         return idempotency.once(body, () -> {
             T done = work.get();
-            return new Idempotency.Answer<>(200, done, done, null, null);
+            return new Answer<>(200, done, done, null, null);
         });
     }
 }

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.delivery.deadletter;
 
+import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.clients.command.DryRuns;
@@ -194,7 +195,7 @@ public class DeadLetterResource {
         }
         return idempotency.once(body.bytes(), () -> {
             DiscardResult done = letters.discard(account, place, filter, selection, from, false);
-            return new Idempotency.Answer<>(200, done, done, null, null);
+            return new Answer<>(200, done, done, null, null);
         });
     }
 }

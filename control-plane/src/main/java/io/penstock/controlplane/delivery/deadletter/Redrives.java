@@ -71,7 +71,7 @@ class Redrives {
             warnings.add(found.path("skipped").asLong()
                     + " of the sequences are gone or are not this consumer's dead letters.");
         }
-        return DryRuns.action(
+        return DryRun.action(
                 Map.of(
                         "messages",
                         found.path("matched").asText("0"),
@@ -98,7 +98,7 @@ class Redrives {
         if (!status(account, consumer).hasNonNull("redrive")) {
             throw PublishChecks.refusal("the consumer has no redrive to cancel");
         }
-        return DryRuns.action(Map.of());
+        return DryRun.action(Map.of());
     }
 
     private ObjectNode status(String account, JsonNode consumer) {

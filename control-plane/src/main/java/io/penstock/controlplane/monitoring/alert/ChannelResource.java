@@ -1,5 +1,6 @@
 package io.penstock.controlplane.monitoring.alert;
 
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.monitoring.advisor.Codes;
 import io.penstock.controlplane.monitoring.advisor.StoredJson;
 import io.penstock.controlplane.platform.api.Doc;
@@ -240,7 +241,7 @@ public class ChannelResource {
             @PathParam("org") String org, Body<NotificationChannelCreate> body) {
         NotificationChannelCreate form = body.read();
         ChannelEntity.Type type = Codes.parse(ChannelEntity.Type.class, "type", form.type());
-        Supplier<Idempotency.Answer<NotificationChannel>> work = () -> {
+        Supplier<Answer<NotificationChannel>> work = () -> {
             Destinations.Destination target = destinations.ofNew(type, form);
             return change(
                     org,
@@ -273,7 +274,7 @@ public class ChannelResource {
         NotificationChannelPatch patch = body.read();
         Boolean enabled = body.object().path("enabled").isNull() ? Boolean.TRUE : patch.enabled();
         Destinations.Destination target = destinations.ofChanged(within(org, scope -> rows.get(scope, id)), patch);
-        Idempotency.Answer<NotificationChannel> answer = change(
+        Answer<NotificationChannel> answer = change(
                 org, scope -> channels.update(scope, locked(scope, id, ifMatch), patch.name(), target, enabled), 200);
         return ResponseBuilder.ok(answer.entity()).header("ETag", answer.etag()).build();
     }
@@ -359,7 +360,7 @@ public class ChannelResource {
                     ChannelEntity row = locked(scope, id, null);
                     AlertDelivery queued = view(outbox.test(row));
                     channels.record(scope, "tested", row);
-                    return idempotency.settle(new Idempotency.Answer<>(202, queued, queued, null, null));
+                    return idempotency.settle(new Answer<>(202, queued, queued, null, null));
                 }));
     }
 
@@ -380,16 +381,16 @@ public class ChannelResource {
                         this::view));
     }
 
-    private Idempotency.Answer<NotificationChannel> change(
+    private Answer<NotificationChannel> change(
             String org, Function<Scope, Channels.Changed> work, int status) {
-        record Done(Channels.Changed changed, Idempotency.Answer<NotificationChannel> answer) {}
+        record Done(Channels.Changed changed, Answer<NotificationChannel> answer) {}
         Done done = within(org, scope -> {
             Channels.Changed changed = work.apply(scope);
             NotificationChannel stored = view(scope, changed.row(), null);
             String location = status == 201 ? Channels.path(org) + stored.id() : null;
             return new Done(
                     changed,
-                    idempotency.settle(new Idempotency.Answer<>(
+                    idempotency.settle(new Answer<>(
                             status, view(scope, changed.row(), changed.secret()), stored, stored.etag(), location)));
         });
         channels.mail(done.changed(), request.principal());

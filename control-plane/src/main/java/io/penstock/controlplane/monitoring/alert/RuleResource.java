@@ -1,5 +1,6 @@
 package io.penstock.controlplane.monitoring.alert;
 
+import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.monitoring.advisor.AdvisorStates;
 import io.penstock.controlplane.monitoring.advisor.Codes;
@@ -250,7 +251,7 @@ public class RuleResource {
                     rows.persistAndFlush(row);
                     locator.add(row.id, row.orgId, account);
                     record(scope, "created", row);
-                    return idempotency.settle(Idempotency.Answer.created(PATH, view(row, warned)));
+                    return idempotency.settle(Answer.created(PATH, view(row, warned)));
                 }));
     }
 

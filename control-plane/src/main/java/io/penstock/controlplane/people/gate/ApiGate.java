@@ -160,10 +160,8 @@ public class ApiGate {
             throw ProblemException.of(ErrorCode.PERMISSION_DENIED, "Nobody may do this.");
         }
         String id = request.path().split("/", OBJECT + 2)[OBJECT];
-        tenancy.onResource(
-                who,
-                id,
-                scope -> needed.somewhere() ? scope.requireSomewhere(needed.value()) : scope.require(needed.value()));
+        request.requires(needed);
+        tenancy.onResource(who, id, request::authorize);
     }
 
     private void requireOwnOrigin() {

@@ -1,19 +1,25 @@
 package io.penstock.controlplane.people.gate;
 
+import io.penstock.controlplane.platform.web.RequestInfo;
+import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.support.problem.ProblemException;
 import jakarta.ws.rs.Priorities;
-import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.container.ResourceInfo;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.jboss.resteasy.reactive.server.ServerRequestFilter;
 
-/** Refuses a {@code dry_run} that the operation would not honour, and so would make the change for real. */
+/** Marks a request as a dry run. Refuses it if the operation has none, and so would make the change for real. */
 public class DryRunGate {
     private static final String PARAMETER = "dry_run";
     private static final Set<String> SAFE = Set.of("GET", "HEAD", "OPTIONS");
+
+    private final RequestInfo request;
+
+    DryRunGate(RequestInfo request) {
+        this.request = request;
+    }
 
     @ServerRequestFilter(priority = Priorities.USER + 50)
     public void pass(ContainerRequestContext context, ResourceInfo resource) {
@@ -27,11 +33,10 @@ public class DryRunGate {
         if (!given.stream().allMatch("true"::equalsIgnoreCase)) {
             throw ProblemException.invalidQuery(PARAMETER, "true or false");
         }
-        boolean honoured = Arrays.stream(resource.getResourceMethod().getParameters())
-                .map(parameter -> parameter.getAnnotation(QueryParam.class))
-                .anyMatch(query -> query != null && query.value().equals(PARAMETER));
-        if (!honoured) {
+        Endpoint endpoint = resource.getResourceMethod().getAnnotation(Endpoint.class);
+        if (endpoint == null || !endpoint.dryRun()) {
             throw ProblemException.invalidQuery(PARAMETER, "this operation has no dry run; nothing was changed");
         }
+        request.markDryRun();
     }
 }

@@ -16,6 +16,9 @@ public @interface Endpoint {
 
     String description() default "";
 
+    /** Whether the operation takes {@code dry_run=true}. Its change then needs a plan. */
+    boolean dryRun() default false;
+
     /** Names of parameters in api.yaml that the method's signature does not show. */
     String[] parameters() default {};
 }

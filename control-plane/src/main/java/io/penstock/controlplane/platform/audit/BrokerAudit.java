@@ -1,6 +1,5 @@
 package io.penstock.controlplane.platform.audit;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.RequestInfo;
@@ -27,20 +26,20 @@ public class BrokerAudit {
         this.request = request;
     }
 
-    public JsonNode around(
-            String accountId, String action, String resource, Map<String, ?> details, Supplier<JsonNode> work) {
+    public <T> T around(
+            String accountId, String action, String resource, Map<String, ?> details, Supplier<T> work) {
         return around(accountId, action, resource, details, work, (scope, answer) -> {});
     }
 
     /** As the other one; `then` notes what succeeded, in the transaction of the event. */
-    public JsonNode around(
+    public <T> T around(
             String accountId,
             String action,
             String resource,
             Map<String, ?> details,
-            Supplier<JsonNode> work,
-            BiConsumer<Scope, JsonNode> then) {
-        JsonNode answer;
+            Supplier<T> work,
+            BiConsumer<Scope, T> then) {
+        T answer;
         try {
             answer = work.get();
         } catch (ProblemException refused) {
@@ -53,9 +52,8 @@ public class BrokerAudit {
             });
             throw refused;
         }
-        JsonNode given = answer;
         tenancy.onResource(request.principal(), accountId, scope -> {
-            then.accept(scope, given);
+            then.accept(scope, answer);
             audit.success(scope, action, resource, details);
             return null;
         });

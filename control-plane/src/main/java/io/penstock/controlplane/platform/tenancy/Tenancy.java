@@ -59,10 +59,15 @@ public class Tenancy {
 
     /** As {@link #onResource}, for an organisation: ids of other things lead to theirs as well, but not as `org`. */
     public <T> T onOrganization(Principal who, String org, Function<Scope, T> work) {
-        if (!org.startsWith("org_")) {
+        return onResource(who, organization(org), work);
+    }
+
+    /** Refuses with 404 an id that is not an organisation's. */
+    public static String organization(String id) {
+        if (!id.startsWith("org_")) {
             throw ProblemException.notFound();
         }
-        return onResource(who, org, work);
+        return id;
     }
 
     /** For the holder of a secret: `organizationOf` sees the one row whose hash this is, `work` then that organisation. */

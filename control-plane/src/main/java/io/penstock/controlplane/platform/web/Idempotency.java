@@ -54,18 +54,6 @@ public class Idempotency {
         this.clock = clock;
     }
 
-    /** An answer: `stored` is what a repeat gets, which is the entity itself unless that holds a secret. */
-    public record Answer<T>(int status, T entity, Object stored, String etag, String location) {
-        public static <T> Answer<T> created(T entity, String etag, String location) {
-            return new Answer<>(201, entity, entity, etag, location);
-        }
-
-        /** An object was made whose address is `path` and its id. */
-        public static <T extends Shown> Answer<T> created(String path, T made) {
-            return created(made, made.etag(), path + made.id());
-        }
-    }
-
     /** A call that has its key. Used by the thread of its request, but for the renewal, which reads what is final. */
     private static final class Run {
         private final IdempotencyKeys.Slot slot;
@@ -244,7 +232,10 @@ public class Idempotency {
         }
     }
 
-    private static <T> RestResponse<T> respond(Answer<T> answer) {
+    public static <T> RestResponse<T> respond(Answer<T> answer) {
+        if (answer.status() == 204) {
+            return RestResponse.noContent();
+        }
         return headers(
                         ResponseBuilder.<T>create(answer.status())
                                 .entity(answer.entity())

@@ -1,5 +1,9 @@
 package io.penstock.controlplane.platform.web;
 
+import java.util.function.Supplier;
+import java.util.Objects;
+import io.penstock.controlplane.platform.tenancy.Scope;
+import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -15,6 +19,9 @@ public class RequestInfo {
     private final RoutingContext routing;
     private final ClientAddresses addresses;
     private Principal principal;
+    private Permission permission;
+    private boolean somewhere;
+    private boolean dryRun;
 
     RequestInfo(RoutingContext routing, ClientAddresses addresses) {
         this.routing = routing;
@@ -56,5 +63,46 @@ public class RequestInfo {
 
     public void principal(Principal who) {
         principal = who;
+    }
+
+    /** The permission in the operation's {@link Requires}. */
+    public Permission permission() {
+        return Objects.requireNonNull(permission, "the operation requires no permission");
+    }
+
+    public void requires(Requires needed) {
+        permission = needed.value();
+        somewhere = needed.somewhere();
+    }
+
+    /** Refuses with 403 without the operation's permission, if it requires one. */
+    public Scope authorize(Scope scope) {
+        if (permission == null) {
+            return scope;
+        }
+        return somewhere ? scope.requireSomewhere(permission) : scope.require(permission);
+    }
+
+    /** Runs another operation's code inside this request, with that operation's permission. */
+    public <T> T requiring(Permission needed, Supplier<T> operation) {
+        Permission own = permission;
+        boolean ownSomewhere = somewhere;
+        permission = needed;
+        somewhere = false;
+        try {
+            return operation.get();
+        } finally {
+            permission = own;
+            somewhere = ownSomewhere;
+        }
+    }
+
+    /** Whether the caller asked for a dry run. Only {@code Commands} reads it. */
+    public boolean dryRun() {
+        return dryRun;
+    }
+
+    public void markDryRun() {
+        dryRun = true;
     }
 }

@@ -106,12 +106,10 @@ public class AccountDeletion {
         affected.put("shares", shares.count("accountId = ?1 and state = 'accepted'", id));
         return new Result(
                 operation,
-                new Outcome<Operations.View>(
-                        null,
-                        null,
-                        affected,
-                        java.util.List.of("All clients of the account are disconnected."),
-                        row.purgeAt));
+                Outcome.<Operations.View>deleted(null)
+                        .affecting(affected)
+                        .warning("All clients of the account are disconnected.")
+                        .restorableUntil(row.purgeAt));
     }
 
     Result restore(Scope scope, String id) {
@@ -144,6 +142,6 @@ public class AccountDeletion {
         due.remove(AccountPurge.KIND, id);
         audit.success(scope, "account.restored", "/v1/accounts/" + id, Map.of("name", row.name));
         Operations.View operation = operations.start(scope, row, "account.restore", "open_account", "connect_clients");
-        return new Result(operation, Outcome.<Operations.View>created(null));
+        return new Result(operation, Outcome.<Operations.View>of(null));
     }
 }

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.provisioning.accountapi;
 
+import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.claims.RateLimits;
@@ -392,7 +393,7 @@ public class AccountResource {
                         dryRun,
                         body.bytes(),
                         "/v1/accounts/",
-                        scope -> Outcome.created(make(scope, project, form))));
+                        scope -> Outcome.of(make(scope, project, form))));
     }
 
     private Account make(Scope scope, String project, AccountCreate form) {
@@ -506,7 +507,7 @@ public class AccountResource {
                 body.bytes(),
                 () -> tenancy.onResource(request.principal(), id, scope -> {
                     Operations.View operation = deletion.restore(scope, id).operation();
-                    return idempotency.settle(new Idempotency.Answer<>(
+                    return idempotency.settle(new Answer<>(
                             202, operation, operation, null, "/v1/operations/" + operation.id()));
                 }));
     }

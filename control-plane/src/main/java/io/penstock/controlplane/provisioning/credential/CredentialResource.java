@@ -1,5 +1,7 @@
 package io.penstock.controlplane.provisioning.credential;
 
+import io.penstock.controlplane.clients.command.DryRun;
+import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.claims.KeyType;
@@ -322,7 +324,7 @@ public class CredentialResource {
         Users.Settings settings = new Users.Settings(
                 form.name(), form.signingKeyGroupId(), form.disabled(), form.jwtTtl(), form.tags(), form.rateLimits());
         Function<Scope, Outcome<CredentialViews.User>> work =
-                scope -> Outcome.created(views.user(userChanges.create(scope, account, settings)));
+                scope -> Outcome.of(views.user(userChanges.create(scope, account, settings)));
         return commands.create(account, dryRun, body.bytes(), "/v1/users/", work);
     }
 
@@ -408,11 +410,11 @@ public class CredentialResource {
     }
 
     private <T> RestResponse<T> planned(String id, Issuing.Wish wish) {
-        return DryRuns.answer(dryRuns.of(id, scope -> Outcome.created(issuing.planned(scope, id, wish))));
+        return DryRuns.answer(dryRuns.of(id, scope -> Outcome.of(issuing.planned(scope, id, wish))));
     }
 
-    private static Idempotency.Answer<IssueResult> issued(String id, Issuing.Result result) {
-        return new Idempotency.Answer<>(
+    private static Answer<IssueResult> issued(String id, Issuing.Result result) {
+        return new Answer<>(
                 201,
                 IssueResult.of(result),
                 new IssueResult(result.issuance(), null, null, null, DELIVERED),
@@ -479,7 +481,7 @@ public class CredentialResource {
         String reason = body.read().text();
         List<String> open = issuing.openOf(id);
         if (dryRun) {
-            return DryRuns.answer(DryRuns.action(Map.of("credentials", (long) open.size())));
+            return DryRuns.answer(DryRun.action(Map.of("credentials", (long) open.size())));
         }
         return idempotency.once(body.bytes(), () -> {
             String account = tenancy.onResource(request.principal(), id, scope -> users.get(scope, id).accountId);
@@ -496,7 +498,7 @@ public class CredentialResource {
                         Map.of("user", row.name, "issuances", revoked, "reason", reason));
                 return views.user(row);
             });
-            return new Idempotency.Answer<>(200, user, user, user.etag(), null);
+            return new Answer<>(200, user, user, user.etag(), null);
         });
     }
 
@@ -516,16 +518,16 @@ public class CredentialResource {
         Users.Settings settings =
                 new Users.Settings(form.name(), form.signingKeyGroupId(), null, null, null, form.rateLimits());
         if (dryRun) {
-            DryRuns.requireKey(KeyType.USER, "public_key", wish.publicKey());
+            DryRun.requireKey(KeyType.USER, "public_key", wish.publicKey());
             return DryRuns.answer(dryRuns.of(
-                    account, scope -> Outcome.created(views.user(userChanges.create(scope, account, settings)))));
+                    account, scope -> Outcome.of(views.user(userChanges.create(scope, account, settings)))));
         }
         return idempotency.onceRequired(body.bytes(), () -> {
             // A user whose first issuance fails stays: it is shown with a failed issuance, and can be issued to again.
             String user = tenancy.onResource(
                     request.principal(), account, scope -> userChanges.create(scope, account, settings).id);
             Issuing.Result result = issuing.issue(user, wish);
-            return new Idempotency.Answer<>(
+            return new Answer<>(
                     201,
                     new CredentialResult(result.user(), result.issuance(), result.jwt(), result.creds(), null),
                     new CredentialResult(result.user(), result.issuance(), null, null, DELIVERED),

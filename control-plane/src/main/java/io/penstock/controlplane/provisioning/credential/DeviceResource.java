@@ -1,5 +1,6 @@
 package io.penstock.controlplane.provisioning.credential;
 
+import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.claims.DeviceRecord;
 import io.penstock.controlplane.clients.accountservice.AccountService;
@@ -275,7 +276,7 @@ public class DeviceResource {
         if (dryRun) {
             return DryRuns.answer(dryRuns.of(account, scope -> {
                 Created created = createUser(scope, account, form, topics);
-                return Outcome.created(MqttDevice.of(views.user(created.user())))
+                return Outcome.of(MqttDevice.of(views.user(created.user())))
                         .warning(created.group().changes().toArray(String[]::new));
             }));
         }
@@ -284,7 +285,7 @@ public class DeviceResource {
                     tenancy.onResource(request.principal(), account, scope -> createUser(scope, account, form, topics));
             Issuing.Result issued = issue(created);
             MqttDevice device = MqttDevice.of(issued.user());
-            return new Idempotency.Answer<>(
+            return new Answer<>(
                     201,
                     MqttDeviceResult.of(device, created.url(), issued.jwt(), issued.shortPassword()),
                     MqttDeviceResult.of(device, created.url(), null, null),

@@ -1,5 +1,7 @@
 package io.penstock.controlplane.provisioning.credential;
 
+import io.penstock.controlplane.clients.command.DryRun;
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRuns;
@@ -184,7 +186,7 @@ public class GroupResource {
         check.validate(form.template());
         Function<Scope, Outcome<CredentialViews.SigningKeyGroup>> work = scope -> {
             accounts.get(scope, account);
-            return Outcome.created(views.group(factory.createGroup(
+            return Outcome.of(views.group(factory.createGroup(
                     scope, account, factory.nextGroupId(), form.name(), form.description(), form.template())));
         };
         return commands.create(account, dryRun, body.bytes(), "/v1/signing-key-groups/", work);
@@ -267,7 +269,7 @@ public class GroupResource {
         CredentialViews.SigningKeyGroup before = tenancy.onResource(
                 request.principal(), id, scope -> views.group(load(scope, id, Permission.SIGNING_KEYS_WRITE)));
         if (dryRun) {
-            return DryRuns.answer(DryRuns.action(
+            return DryRuns.answer(DryRun.action(
                     Map.of("users", before.userCount()),
                     "JWTs signed with the present key are good for another " + overlap.toHours()
                             + " hours; issue new ones before that."));
@@ -289,7 +291,7 @@ public class GroupResource {
                         Map.of("name", row.name, "overlap_seconds", overlap.toSeconds()));
                 return views.group(row);
             });
-            return new Idempotency.Answer<>(200, group, group, group.etag(), null);
+            return new Answer<>(200, group, group, group.etag(), null);
         });
     }
 

@@ -1,5 +1,7 @@
 package io.penstock.controlplane.provisioning.credential;
 
+import io.penstock.controlplane.clients.command.DryRun;
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Tag;
@@ -88,7 +90,7 @@ public class IssuanceResource {
         String reason = body.read().text();
         IssuanceEntity row = tenancy.onResource(request.principal(), id, scope -> issuances.get(scope, id));
         if (dryRun) {
-            return DryRuns.answer(DryRuns.action(Map.of("credentials", "issued".equals(row.state) ? 1L : 0L)));
+            return DryRuns.answer(DryRun.action(Map.of("credentials", "issued".equals(row.state) ? 1L : 0L)));
         }
         return idempotency.once(body.bytes(), () -> {
             int revoked = revoking.revoke("credential.revoke", row.accountId, List.of(id), reason);
@@ -100,7 +102,7 @@ public class IssuanceResource {
                         Map.of("user", row.userName, "issuances", revoked, "reason", reason));
                 return views.issuance(issuances.get(scope, id));
             });
-            return new Idempotency.Answer<>(200, issuance, issuance, null, null);
+            return new Answer<>(200, issuance, issuance, null, null);
         });
     }
 

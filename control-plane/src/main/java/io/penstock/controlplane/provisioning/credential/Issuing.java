@@ -1,5 +1,6 @@
 package io.penstock.controlplane.provisioning.credential;
 
+import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.claims.KeyType;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.accountservice.AccountService.Issued;
@@ -123,7 +124,7 @@ public class Issuing {
 
     /** What would be issued, in a transaction that is undone. */
     CredentialViews.Issuance planned(Scope scope, String userId, Wish wish) {
-        DryRuns.requireKey(KeyType.USER, "public_key", wish.publicKey());
+        DryRun.requireKey(KeyType.USER, "public_key", wish.publicKey());
         Plan plan = plan(scope, userId, wish);
         return plan.delivered() != null
                 ? plan.delivered().issuance()

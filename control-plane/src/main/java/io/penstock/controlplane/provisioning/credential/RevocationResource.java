@@ -1,5 +1,7 @@
 package io.penstock.controlplane.provisioning.credential;
 
+import io.penstock.controlplane.clients.command.DryRun;
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.claims.KeyType;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.command.DryRuns;
@@ -137,10 +139,10 @@ public class RevocationResource {
         }
         check(account);
         if (dryRun) {
-            DryRuns.requireKey(KeyType.USER, "public_key", "*".equals(form.publicKey()) ? null : form.publicKey());
+            DryRun.requireKey(KeyType.USER, "public_key", "*".equals(form.publicKey()) ? null : form.publicKey());
             long going = voided(account, form.publicKey(), form.before()).size();
             return DryRuns.answer(
-                    DryRuns.action(Map.of("credentials", going), "Connections with these JWTs are closed."));
+                    DryRun.action(Map.of("credentials", going), "Connections with these JWTs are closed."));
         }
         return idempotency.once(body.bytes(), () -> {
             String reason = form.reason() == null ? "" : form.reason();
@@ -160,7 +162,7 @@ public class RevocationResource {
                 return null;
             });
             Revocation made = view(account, find(account, form.publicKey()));
-            return Idempotency.Answer.created(made, null, path(account, form.publicKey()));
+            return Answer.created(made, null, path(account, form.publicKey()));
         });
     }
 
@@ -192,7 +194,7 @@ public class RevocationResource {
                     .param("valid_until", ApiJson.format(there.validUntil()));
         }
         if (dryRun) {
-            return DryRuns.answer(DryRuns.action(Map.of()));
+            return DryRuns.answer(DryRun.action(Map.of()));
         }
         accountService.liftRevocation(why("revocation.delete"), account, key);
         tenancy.onResource(request.principal(), account, scope -> {

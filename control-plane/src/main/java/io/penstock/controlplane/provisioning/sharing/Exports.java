@@ -97,7 +97,7 @@ public class Exports {
                         row.type,
                         "token_required",
                         row.tokenRequired));
-        return Outcome.created(view(row, 0));
+        return Outcome.of(view(row, 0));
     }
 
     /** `raw` tells null, which resets, from absent, which leaves. */

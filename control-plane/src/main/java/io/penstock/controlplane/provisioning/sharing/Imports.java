@@ -95,7 +95,7 @@ public class Imports {
                 "import.created",
                 "/v1/imports/" + row.id,
                 Map.of("name", row.name, "subject", row.subject, "type", row.type, "remote", row.remotePublicKey));
-        return Outcome.created(view(scope, row));
+        return Outcome.of(view(scope, row));
     }
 
     private void findSource(Scope scope, AccountEntity account, ImportEntity row, ImportResource.ImportCreate form) {

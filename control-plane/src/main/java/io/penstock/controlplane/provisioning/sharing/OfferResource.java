@@ -1,5 +1,6 @@
 package io.penstock.controlplane.provisioning.sharing;
 
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
@@ -157,7 +158,7 @@ public class OfferResource {
                 body.bytes(),
                 () -> tenancy.onResource(request.principal(), account, scope -> {
                     Offer offer = work.apply(scope).after();
-                    return idempotency.settle(new Idempotency.Answer<>(200, offer, offer, offer.etag(), null));
+                    return idempotency.settle(new Answer<>(200, offer, offer, offer.etag(), null));
                 }));
     }
 }

@@ -1,5 +1,7 @@
 package io.penstock.controlplane.provisioning.sharing;
 
+import io.penstock.controlplane.clients.command.DryRun;
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.claims.KeyType;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.command.Commands;
@@ -167,7 +169,7 @@ public class ShareResource {
         ShareCreate form = body.read();
         newAccounts.awaitKeys(export, scope -> exports.get(scope, export).accountId, form.targetAccountId());
         if (dryRun) {
-            DryRuns.requireKey(KeyType.ACCOUNT, "target_public_key", form.targetPublicKey());
+            DryRun.requireKey(KeyType.ACCOUNT, "target_public_key", form.targetPublicKey());
             return DryRuns.answer(
                     dryRuns.of(export, scope -> shares.write(scope, shares.plan(scope, export, form), "not signed")));
         }
@@ -180,7 +182,7 @@ public class ShareResource {
                     plan.activation());
             return tenancy.onResource(request.principal(), export, scope -> {
                 Share made = shares.write(scope, plan, token).after();
-                return idempotency.settle(Idempotency.Answer.created("/v1/shares/", made));
+                return idempotency.settle(Answer.created("/v1/shares/", made));
             });
         });
     }

@@ -107,7 +107,7 @@ public class Shares {
                         row.targetPublicKey,
                         "state",
                         row.state));
-        return Outcome.created(view(row));
+        return Outcome.of(view(row));
     }
 
     ShareEntity get(Scope scope, String id) {

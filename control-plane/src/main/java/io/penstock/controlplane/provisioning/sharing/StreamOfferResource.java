@@ -1,5 +1,6 @@
 package io.penstock.controlplane.provisioning.sharing;
 
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -137,7 +138,7 @@ public class StreamOfferResource {
         }
         return idempotency.onceResuming(body.bytes(), earlier -> {
             mirror.ifPresent(one -> mirrors.check(one, earlier));
-            Idempotency.Answer<StreamOffer> accepted = decide(account, id, true);
+            Answer<StreamOffer> accepted = decide(account, id, true);
             mirror.ifPresent(one -> mirrors.create(one, earlier));
             return accepted;
         });
@@ -163,11 +164,11 @@ public class StreamOfferResource {
         return tenancy.onResource(request.principal(), account, scope -> offers.get(scope, account, id));
     }
 
-    private Idempotency.Answer<StreamOffer> decide(String account, String id, boolean accept) {
+    private Answer<StreamOffer> decide(String account, String id, boolean accept) {
         StreamOffer offer = tenancy.onResource(
                 request.principal(),
                 account,
                 scope -> offers.decide(scope, account, id, accept).after());
-        return new Idempotency.Answer<>(200, offer, offer, offer.etag(), null);
+        return new Answer<>(200, offer, offer, offer.etag(), null);
     }
 }

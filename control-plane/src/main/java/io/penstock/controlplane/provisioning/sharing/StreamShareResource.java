@@ -1,5 +1,6 @@
 package io.penstock.controlplane.provisioning.sharing;
 
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.platform.api.Doc;
@@ -193,7 +194,7 @@ public class StreamShareResource {
                 ? DryRuns.answer(sharing.tryShare(account, form))
                 : idempotency.onceResuming(
                         body.bytes(),
-                        earlier -> Idempotency.Answer.created(PATH, sharing.share(account, form, earlier)));
+                        earlier -> Answer.created(PATH, sharing.share(account, form, earlier)));
     }
 
     @GET

@@ -120,7 +120,7 @@ class StreamShares {
                 "stream_share.created",
                 StreamShareResource.PATH + row.id,
                 Map.of("name", row.stream, "target", row.targetPublicKey, "state", row.state));
-        return Outcome.created(view(row));
+        return Outcome.of(view(row));
     }
 
     private void requireRoom(Scope scope, StreamShareEntity row) {

@@ -52,7 +52,7 @@ class StreamSharing {
     }
 
     DryRun tryShare(String account, StreamShareResource.StreamShareCreate form) {
-        DryRuns.requireKey(KeyType.ACCOUNT, "target_public_key", form.targetPublicKey());
+        DryRun.requireKey(KeyType.ACCOUNT, "target_public_key", form.targetPublicKey());
         requireShareable(account, form.stream());
         String id = ids.next("sshr");
         Function<Scope, StreamShareEntity> draft = scope -> shares.draft(scope, account, id, form, clock.instant());

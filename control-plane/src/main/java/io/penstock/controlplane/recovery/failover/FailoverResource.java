@@ -1,5 +1,6 @@
 package io.penstock.controlplane.recovery.failover;
 
+import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.platform.api.Doc;
@@ -107,7 +108,7 @@ public class FailoverResource {
         return idempotency.onceResuming(body.bytes(), earlier -> {
             Found made = setup.create(account, StreamKind.STREAM, config, false, earlier);
             ObjectNode shown = StreamAccess.view(made);
-            return Idempotency.Answer.created(
+            return Answer.created(
                     shown, shown.path("etag").asText(), StreamKind.STREAM.path(account, made.name()));
         });
     }
@@ -153,7 +154,7 @@ public class FailoverResource {
                     ? new Promotions.Promoted(mirror, null)
                     : promotions.promote(mirror, form.subjects());
             Promotion shown = new Promotion(StreamAccess.view(done.stream()), done.origin());
-            return new Idempotency.Answer<>(200, shown, shown, null, null);
+            return new Answer<>(200, shown, shown, null, null);
         });
     }
 }

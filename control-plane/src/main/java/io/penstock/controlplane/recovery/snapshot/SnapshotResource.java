@@ -1,5 +1,7 @@
 package io.penstock.controlplane.recovery.snapshot;
 
+import io.penstock.controlplane.clients.command.DryRun;
+import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRuns;
@@ -240,13 +242,13 @@ public class SnapshotResource {
             SnapshotEntity row = restorable(account, id);
             snapshots.checkedConfig(row, form);
             return DryRuns.answer(
-                    DryRuns.action(Map.of("messages", Long.toString(row.messages), "consumers", row.consumers)));
+                    DryRun.action(Map.of("messages", Long.toString(row.messages), "consumers", row.consumers)));
         }
         return idempotency.once(body.bytes(), () -> {
             ObjectNode config = snapshots.checkedConfig(restorable(account, id), form);
             return access.require(account, Permission.STREAMS_WRITE, (scope, _) -> {
                 StreamSnapshot after = snapshots.restore(scope, rows.get(scope, account, id), config);
-                return idempotency.settle(new Idempotency.Answer<>(202, after, after, after.etag(), null));
+                return idempotency.settle(new Answer<>(202, after, after, after.etag(), null));
             });
         });
     }

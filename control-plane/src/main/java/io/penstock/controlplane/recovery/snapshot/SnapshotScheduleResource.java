@@ -1,5 +1,6 @@
 package io.penstock.controlplane.recovery.snapshot;
 
+import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRuns;
@@ -196,7 +197,7 @@ public class SnapshotScheduleResource {
                 body.bytes(),
                 () -> access.require(account, Permission.STREAMS_WRITE, (scope, _) -> {
                     SnapshotSchedule made = schedules.create(scope, found, form).after();
-                    return idempotency.settle(Idempotency.Answer.created(made, made.etag(), path));
+                    return idempotency.settle(Answer.created(made, made.etag(), path));
                 }));
     }
 

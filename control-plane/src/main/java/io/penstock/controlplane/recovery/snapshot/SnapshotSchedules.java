@@ -81,7 +81,7 @@ class SnapshotSchedules {
         row.createdAt = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         runs.planNext(scope, row);
         rows.add(row);
-        return Outcome.created(audited(scope, "snapshot_schedule.created", row));
+        return Outcome.of(audited(scope, "snapshot_schedule.created", row));
     }
 
     /** @param given the patch as it was sent, which tells a null from a field that was left out */

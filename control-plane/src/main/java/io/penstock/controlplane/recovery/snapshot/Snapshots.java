@@ -103,7 +103,7 @@ class Snapshots {
         row.messages = stream.info().at("/state/messages").asLong();
         row.streamBytes = stream.info().at("/state/bytes").asLong();
         start(scope, row);
-        return Outcome.created(view(row));
+        return Outcome.of(view(row));
     }
 
     /** A row that is not stored yet. */

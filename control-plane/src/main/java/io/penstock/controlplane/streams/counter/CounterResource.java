@@ -1,5 +1,7 @@
 package io.penstock.controlplane.streams.counter;
 
+import io.penstock.controlplane.clients.command.DryRun;
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.platform.api.Doc;
@@ -126,12 +128,12 @@ public class CounterResource {
         Publishing.requireStored(found, "subject", form.subject());
         if (dryRun) {
             PublishChecks.requireAcceptedBy(found.info(), 0);
-            return DryRuns.answer(DryRuns.action(Map.of("entries", 1L)));
+            return DryRuns.answer(DryRun.action(Map.of("entries", 1L)));
         }
         return idempotency.once(body.bytes(), () -> {
             Counter after = counters.add(
                     found, form.subject(), new BigInteger(form.increment().strip()));
-            return new Idempotency.Answer<>(200, after, after, null, null);
+            return new Answer<>(200, after, after, null, null);
         });
     }
 

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.streams.kv;
 
+import io.penstock.controlplane.clients.command.DryRun;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.Statuses;
@@ -276,7 +277,7 @@ public class KvResource {
         entries.check(found, checked, put);
         if (dryRun) {
             PublishChecks.requireAcceptedBy(found.info(), put.value().length);
-            return DryRuns.answer(DryRuns.action(Map.of("entries", 1L)));
+            return DryRuns.answer(DryRun.action(Map.of("entries", 1L)));
         }
         return Etags.ok(entries.put(found, checked, put));
     }
@@ -299,7 +300,7 @@ public class KvResource {
         Etags.check(ifMatch, there.etag());
         if (dryRun) {
             PublishChecks.requireAcceptedBy(found.info(), 0);
-            return DryRuns.answer(DryRuns.action(Map.of("entries", 1L)));
+            return DryRuns.answer(DryRun.action(Map.of("entries", 1L)));
         }
         entries.delete(found, checked, revision(ifMatch), purge);
         return RestResponse.noContent();

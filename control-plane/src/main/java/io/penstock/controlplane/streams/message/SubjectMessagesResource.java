@@ -1,5 +1,7 @@
 package io.penstock.controlplane.streams.message;
 
+import io.penstock.controlplane.clients.command.DryRun;
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.clients.broker.Messaging;
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.platform.api.Doc;
@@ -98,11 +100,11 @@ public class SubjectMessagesResource {
         Messaging.Outgoing message = publisher.checked(account, body.read());
         if (dryRun) {
             checks.requireAccepted(account, message.subject(), message.payload().length);
-            return DryRuns.answer(DryRuns.action(Map.of("messages", "1")));
+            return DryRuns.answer(DryRun.action(Map.of("messages", "1")));
         }
         return idempotency.once(body.bytes(), () -> {
             PublishResult result = publisher.publish(account, message);
-            return new Idempotency.Answer<>(200, result, result, null, null);
+            return new Answer<>(200, result, result, null, null);
         });
     }
 

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.streams.mqtt;
 
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -203,7 +204,7 @@ public class MqttDeadLetterResource {
         }
         return idempotency.once(body, () -> {
             T done = work.get();
-            return new Idempotency.Answer<>(200, done, done, null, null);
+            return new Answer<>(200, done, done, null, null);
         });
     }
 

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.streams.mqtt;
 
+import io.penstock.controlplane.clients.command.DryRun;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -228,7 +229,7 @@ public class MqttResource {
                 "messages",
                 Long.toString(status.queuedMessages() + status.retainedMessages() + status.deadLetters()));
         if (dryRun) {
-            return DryRuns.answer(DryRuns.action(affected));
+            return DryRuns.answer(DryRun.action(affected));
         }
         audit.around(account, "mqtt.deleted", path(account), affected, () -> {
             storage.delete();

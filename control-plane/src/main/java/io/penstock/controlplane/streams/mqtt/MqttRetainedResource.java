@@ -1,5 +1,6 @@
 package io.penstock.controlplane.streams.mqtt;
 
+import io.penstock.controlplane.clients.command.DryRun;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -132,7 +133,7 @@ public class MqttRetainedResource {
         String subject = Subjects.toUtf8(parsed(topic == null ? "" : topic, MqttTopics::toSubject));
         MqttRetained message = read(account, subject).orElseThrow(ProblemException::notFound);
         if (dryRun) {
-            return DryRuns.answer(DryRuns.action(Map.of("messages", "1")));
+            return DryRuns.answer(DryRun.action(Map.of("messages", "1")));
         }
         ObjectNode purge = JsonNodeFactory.instance.objectNode().put("filter", subject);
         audit.around(

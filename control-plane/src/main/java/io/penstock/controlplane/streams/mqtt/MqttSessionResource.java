@@ -1,5 +1,6 @@
 package io.penstock.controlplane.streams.mqtt;
 
+import io.penstock.controlplane.clients.command.DryRun;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -131,7 +132,7 @@ public class MqttSessionResource {
                 .findFirst()
                 .orElseThrow(ProblemException::notFound);
         if (dryRun) {
-            return DryRuns.answer(DryRuns.action(Map.of("connections", session.connected() ? 1L : 0L)));
+            return DryRuns.answer(DryRun.action(Map.of("connections", session.connected() ? 1L : 0L)));
         }
         audit.around(
                 account,

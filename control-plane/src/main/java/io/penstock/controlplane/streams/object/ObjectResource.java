@@ -1,5 +1,6 @@
 package io.penstock.controlplane.streams.object;
 
+import io.penstock.controlplane.clients.command.DryRun;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
@@ -189,7 +190,7 @@ public class ObjectResource {
         if (dryRun) {
             long size = items.get(account, bucket, object).meta().path("size").asLong();
             PublishChecks.requireAcceptedBy(found.info(), 0);
-            return DryRuns.answer(DryRuns.action(Map.of("bytes", size)));
+            return DryRuns.answer(DryRun.action(Map.of("bytes", size)));
         }
         items.delete(account, bucket, object);
         return RestResponse.noContent();

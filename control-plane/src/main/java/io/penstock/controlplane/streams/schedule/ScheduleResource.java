@@ -1,5 +1,7 @@
 package io.penstock.controlplane.streams.schedule;
 
+import io.penstock.controlplane.clients.command.DryRun;
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.platform.api.Doc;
@@ -168,11 +170,11 @@ public class ScheduleResource {
             long replaced = schedules.toReplace(found, form.subject(), replace);
             ScheduleForm.requireAccepted(found, draft, clock.instant());
             checks.requireAccepted(account, draft.subject(), draft.payload().length);
-            return DryRuns.answer(DryRuns.action(Map.of("messages", replaced == 0 ? "0" : "1")));
+            return DryRuns.answer(DryRun.action(Map.of("messages", replaced == 0 ? "0" : "1")));
         }
         return idempotency.onceResuming(
                 body.bytes(),
-                earlier -> Idempotency.Answer.created(
+                earlier -> Answer.created(
                         schedules.create(found, draft, replace, earlier), null, Schedules.path(found, form.subject())));
     }
 
@@ -200,7 +202,7 @@ public class ScheduleResource {
         Messages.Message schedule = schedules.stored(found, Publishing.inPath(subject));
         if (dryRun) {
             StreamForms.requireAllowed(found.info(), "deny_purge");
-            return DryRuns.answer(DryRuns.action(Map.of("messages", "1")));
+            return DryRuns.answer(DryRun.action(Map.of("messages", "1")));
         }
         schedules.cancel(found, schedule);
         return RestResponse.noContent();

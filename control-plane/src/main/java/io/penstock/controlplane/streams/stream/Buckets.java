@@ -1,5 +1,6 @@
 package io.penstock.controlplane.streams.stream;
 
+import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -108,7 +109,7 @@ public class Buckets {
         }
         return idempotency.onceResuming(body.bytes(), earlier -> {
             ObjectNode made = view(form, streams.create(account, ground, wish.after(earlier)));
-            return Idempotency.Answer.created(
+            return Answer.created(
                     made, made.path("etag").asText(), form.kind().path(account, wish.name()));
         });
     }
@@ -164,7 +165,7 @@ public class Buckets {
             }
             StreamRecord deleted = access.deleted(account, form.kind().stream(bucket), permission);
             if (dryRun) {
-                return DryRuns.answer(DryRuns.action(affected(streams.remains(deleted))));
+                return DryRuns.answer(DryRun.action(affected(streams.remains(deleted))));
             }
             streams.purge(deleted);
             return RestResponse.noContent();
@@ -184,11 +185,11 @@ public class Buckets {
         String stream = form.kind().stream(bucket);
         if (dryRun) {
             streams.tryRestore(access.deleted(account, stream, permission));
-            return DryRuns.answer(DryRuns.action(Map.of()));
+            return DryRuns.answer(DryRun.action(Map.of()));
         }
         return idempotency.onceResuming(body.bytes(), earlier -> {
             ObjectNode back = view(form, streams.restoreAgain(account, stream, permission, earlier));
-            return new Idempotency.Answer<>(200, back, back, back.path("etag").asText(), null);
+            return new Answer<>(200, back, back, back.path("etag").asText(), null);
         });
     }
 

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.streams.stream;
 
+import io.penstock.controlplane.clients.command.DryRun;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
@@ -79,7 +80,7 @@ public class MessageResource {
             if (jetStream.message(account, stream, wanted).isEmpty()) {
                 throw ProblemException.notFound();
             }
-            return DryRuns.answer(DryRuns.action(Map.of("messages", "1")));
+            return DryRuns.answer(DryRun.action(Map.of("messages", "1")));
         }
         ObjectNode body =
                 JsonNodeFactory.instance.objectNode().put("seq", number).put("no_erase", !erase);

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.streams.stream;
 
+import io.penstock.controlplane.platform.web.RequestInfo;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
@@ -39,6 +40,7 @@ public class StreamAccess {
     private final JetStream jetStream;
     private final AccountRegions regions;
     private final Tenancy tenancy;
+    private final RequestInfo request;
 
     StreamAccess(
             DefaultReplicas replicas,
@@ -47,7 +49,8 @@ public class StreamAccess {
             StreamRecords records,
             JetStream jetStream,
             AccountRegions regions,
-            Tenancy tenancy) {
+            Tenancy tenancy,
+            RequestInfo request) {
         this.replicas = replicas;
         this.access = access;
         this.projects = projects;
@@ -55,6 +58,7 @@ public class StreamAccess {
         this.jetStream = jetStream;
         this.regions = regions;
         this.tenancy = tenancy;
+        this.request = request;
     }
 
     /** A living stream. */
@@ -99,6 +103,11 @@ public class StreamAccess {
     }
 
     /** The stream, 410 when it is deleted and can be restored. */
+    public Found find(String account, String stream) {
+        return find(account, stream, request.permission());
+    }
+
+    /** Checks a permission other than the operation's. */
     public Found find(String account, String stream, Permission permission) {
         return find(account, stream, null, permission);
     }

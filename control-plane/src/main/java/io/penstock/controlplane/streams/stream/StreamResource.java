@@ -1,5 +1,7 @@
 package io.penstock.controlplane.streams.stream;
 
+import io.penstock.controlplane.clients.command.DryRun;
+import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -146,7 +148,7 @@ public class StreamResource {
         }
         return idempotency.onceResuming(body.bytes(), earlier -> {
             ObjectNode made = StreamAccess.view(streams.create(account, ground, wish.after(earlier)));
-            return Idempotency.Answer.created(
+            return Answer.created(
                     made, made.path("etag").asText(), StreamKind.STREAM.path(account, wish.name()));
         });
     }
@@ -261,12 +263,12 @@ public class StreamResource {
         body.requireEmpty();
         if (dryRun) {
             streams.tryRestore(access.deleted(account, stream, Permission.STREAMS_WRITE));
-            return DryRuns.answer(DryRuns.action(Map.of()));
+            return DryRuns.answer(DryRun.action(Map.of()));
         }
         return idempotency.onceResuming(body.bytes(), earlier -> {
             ObjectNode back =
                     StreamAccess.view(streams.restoreAgain(account, stream, Permission.STREAMS_WRITE, earlier));
-            return new Idempotency.Answer<>(200, back, back, back.path("etag").asText(), null);
+            return new Answer<>(200, back, back, back.path("etag").asText(), null);
         });
     }
 
@@ -294,7 +296,7 @@ public class StreamResource {
         }
         return idempotency.once(body.bytes(), () -> {
             Map<String, Object> done = Map.of("purged", purges.purge(account, stream, form));
-            return new Idempotency.Answer<>(200, done, done, null, null);
+            return new Answer<>(200, done, done, null, null);
         });
     }
 

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
@@ -169,7 +170,7 @@ public class InvitationResource {
                     tenancy.onOrganization(request.principal(), org, scope -> invitations.create(scope, form));
             sent.mail().run();
             Invitation made = view(sent.row());
-            return Idempotency.Answer.created("/v1/invitations/", made);
+            return Answer.created("/v1/invitations/", made);
         });
     }
 

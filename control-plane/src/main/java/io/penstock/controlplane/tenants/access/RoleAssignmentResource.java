@@ -1,5 +1,6 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
@@ -158,7 +159,7 @@ public class RoleAssignmentResource {
                     Principal.Kind kind =
                             "user".equals(principal.kind()) ? Principal.Kind.USER : Principal.Kind.SERVICE_ACCOUNT;
                     RoleAssignment made = view(roles.give(scope, kind, principal.id(), role, project), principal);
-                    return idempotency.settle(Idempotency.Answer.created("/v1/role-assignments/", made));
+                    return idempotency.settle(Answer.created("/v1/role-assignments/", made));
                 }));
     }
 

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
@@ -171,7 +172,7 @@ public class ServiceAccountResource {
                 body.bytes(),
                 () -> tenancy.onOrganization(request.principal(), org, scope -> {
                     ServiceAccount made = view(create(scope, form));
-                    return idempotency.settle(Idempotency.Answer.created("/v1/service-accounts/", made));
+                    return idempotency.settle(Answer.created("/v1/service-accounts/", made));
                 }));
     }
 

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.tenancy.Scope;
@@ -124,8 +125,8 @@ public class TokenViews {
     }
 
     /** Gives the secret to the caller, and to the store of repeats an answer without it. */
-    static Idempotency.Answer<ApiTokenResult> once(ApiToken token, String secret, String location) {
-        return new Idempotency.Answer<>(
+    static Answer<ApiTokenResult> once(ApiToken token, String secret, String location) {
+        return new Answer<>(
                 201,
                 new ApiTokenResult(token, secret, null),
                 new ApiTokenResult(token, null, DELIVERED),

@@ -22,21 +22,37 @@ public class AccountAccess {
         this.accounts = accounts;
     }
 
-    /** 404 for a foreign account, 403 without the right or, for changes, when the account is suspended. */
+    /** 404 for a foreign account, 403 without the operation's permission or, for changes, when the account is suspended. */
+    public Scope require(String accountId) {
+        return require(accountId, request.permission());
+    }
+
+    /** As the other one, with something to look up in the same transaction. */
+    public <T> T require(String accountId, BiFunction<Scope, AccountEntity, T> work) {
+        return require(accountId, request.permission(), work);
+    }
+
+    /** Checks a permission other than the operation's. */
     public Scope require(String accountId, Permission permission) {
         return require(accountId, permission, (scope, account) -> scope);
     }
 
-    /** As the other one, with something to look up in the same transaction. */
     public <T> T require(String accountId, Permission permission, BiFunction<Scope, AccountEntity, T> work) {
-        return tenancy.onResource(request.principal(), accountId, scope -> {
-            AccountEntity account = accounts.get(scope, accountId);
-            scope.require(permission);
-            if (permission.changes() && !"active".equals(account.state)) {
-                throw ProblemException.of(
-                        ErrorCode.ACCOUNT_SUSPENDED, "The account is suspended; reading still works.");
-            }
-            return work.apply(scope, account);
-        });
+        return tenancy.onResource(
+                request.principal(), accountId, scope -> work.apply(scope, check(scope, accountId, permission)));
+    }
+
+    /** As {@link #require(String)}, inside a transaction. */
+    public AccountEntity check(Scope scope, String accountId) {
+        return check(scope, accountId, request.permission());
+    }
+
+    private AccountEntity check(Scope scope, String accountId, Permission permission) {
+        AccountEntity account = accounts.get(scope, accountId);
+        scope.require(permission);
+        if (permission.changes() && !"active".equals(account.state)) {
+            throw ProblemException.of(ErrorCode.ACCOUNT_SUSPENDED, "The account is suspended; reading still works.");
+        }
+        return account;
     }
 }

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.tenants.org;
 
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
@@ -138,7 +139,7 @@ public class OrganizationResource {
         OrganizationCreate form = body.read();
         return idempotency.once(body.bytes(), () -> {
             String id = starter.startAnother(request.principal(), form.name());
-            return Idempotency.Answer.created("/v1/orgs/", tenancy.onOrganization(request.principal(), id, this::load));
+            return Answer.created("/v1/orgs/", tenancy.onOrganization(request.principal(), id, this::load));
         });
     }
 

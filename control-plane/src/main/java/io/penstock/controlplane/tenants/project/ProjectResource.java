@@ -1,5 +1,6 @@
 package io.penstock.controlplane.tenants.project;
 
+import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRuns;
@@ -239,13 +240,13 @@ public class ProjectResource {
             @PathParam("org") String org, @QueryParam("dry_run") boolean dryRun, Body<ProjectCreate> body) {
         ProjectCreate form = body.read();
         if (dryRun) {
-            return DryRuns.answer(dryRuns.ofOrganization(org, scope -> Outcome.created(make(scope, form))));
+            return DryRuns.answer(dryRuns.ofOrganization(org, scope -> Outcome.of(make(scope, form))));
         }
         return idempotency.once(
                 body.bytes(),
                 () -> tenancy.onOrganization(request.principal(), org, scope -> {
                     Project made = make(scope, form);
-                    return idempotency.settle(Idempotency.Answer.created("/v1/projects/", made));
+                    return idempotency.settle(Answer.created("/v1/projects/", made));
                 }));
     }
 
