@@ -6,7 +6,6 @@ import io.penstock.connectorapi.TestRequest;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorTest;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.tenants.account.AccountAccess;
@@ -49,8 +48,7 @@ class ConnectionTests {
     private record Queued(String orgId, long number) {}
 
     ConnectorTest run(ConnectorRow row) {
-        Optional<Queued> queued =
-                access.require(row.account(), Permission.CONNECTORS_WRITE, (scope, _) -> queue(scope, row));
+        Optional<Queued> queued = access.require(row.account(), (scope, _) -> queue(scope, row));
         if (queued.isEmpty()) {
             return new ConnectorTest(
                     false, Cause.INTERNAL, "No connector worker is running, so nothing was tested. Try again later.");

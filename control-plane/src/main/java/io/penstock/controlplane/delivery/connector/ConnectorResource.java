@@ -1,7 +1,5 @@
 package io.penstock.controlplane.delivery.connector;
 
-import io.penstock.controlplane.clients.command.Commands;
-import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.Connector;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorCreate;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.ConnectorPatch;
@@ -14,7 +12,6 @@ import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Secrets;
@@ -52,8 +49,6 @@ public class ConnectorResource {
     private final Connectors connectors;
     private final ConnectionTests tests;
     private final WorkerStatements workers;
-    private final Commands commands;
-    private final Idempotency idempotency;
     private final Secrets secrets;
     private final Paging paging;
 
@@ -63,8 +58,6 @@ public class ConnectorResource {
             Connectors connectors,
             ConnectionTests tests,
             WorkerStatements workers,
-            Commands commands,
-            Idempotency idempotency,
             Secrets secrets,
             Paging paging) {
         this.access = access;
@@ -72,8 +65,6 @@ public class ConnectorResource {
         this.connectors = connectors;
         this.tests = tests;
         this.workers = workers;
-        this.commands = commands;
-        this.idempotency = idempotency;
         this.secrets = secrets;
         this.paging = paging;
     }
@@ -84,12 +75,10 @@ public class ConnectorResource {
     public Paging.Page<Connector> list(
             @PathParam("account") String account, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        List<Connector> all =
-                access.require(account, Permission.CONNECTORS_READ, (scope, _) -> rows.list(scope, account)).stream()
-                        .filter(row ->
-                                name == null || name.equals(row.settings().name()))
-                        .map(ConnectorRow::view)
-                        .toList();
+        List<Connector> all = access.require(account, (scope, _) -> rows.list(scope, account)).stream()
+                .filter(row -> name == null || name.equals(row.settings().name()))
+                .map(ConnectorRow::view)
+                .toList();
         return paging.slice(window, all, Connector::id);
     }
 
@@ -102,19 +91,18 @@ public class ConnectorResource {
             description =
                     "This and every later change also need `messages:read` for an outbound connector, and "
                             + "`messages:write` for an inbound one or a dead-letter subject. A repeated call omits `signing_secret`.",
+            dryRun = true,
             parameters = "IdemKey")
     @Returns(status = 201)
-    public RestResponse<Connector> create(
-            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<ConnectorCreate> body) {
+    public RestResponse<Connector> create(@PathParam("account") String account, Body<ConnectorCreate> body) {
         var _ = body.read();
         workers.requireConfigured();
         Draft draft = Draft.of(null, body.object());
-        if (dryRun) {
-            return DryRuns.answer(connectors.tryCreate(account, draft));
-        }
-        // A plain hash of the body would let a reader of the database guess its password.
-        return idempotency.once(
-                secrets.mac("connector-request", body.object().toString()), () -> connectors.create(account, draft));
+        return connectors
+                .create(account, draft)
+                // A plain hash of the body would let a reader of the database guess its password.
+                .once(secrets.mac("connector-request", body.object().toString()))
+                .answer(Connectors.Created::answer);
     }
 
     @GET
@@ -144,12 +132,12 @@ public class ConnectorResource {
             id = "updateConnector",
             summary = "Change a connector",
             description = "The connector restarts from its position.",
+            dryRun = true,
             parameters = "IfMatchRequired")
     public RestResponse<Connector> update(
             @PathParam("account") String account,
             @PathParam("connector") String id,
             @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
             Body<ConnectorPatch> body) {
         for (String field : List.of("type", "stream")) {
             if (body.object().has(field)) {
@@ -163,8 +151,7 @@ public class ConnectorResource {
         var _ = body.read();
         ConnectorRow row = connectors.forChange(account, id);
         Etags.require(ifMatch, row.etag());
-        Draft draft = Draft.of(row.settings(), body.object());
-        return dryRun ? DryRuns.answer(connectors.tryUpdate(row, draft)) : Etags.ok(connectors.update(row, draft));
+        return connectors.update(row, Draft.of(row.settings(), body.object())).ok();
     }
 
     @DELETE
@@ -173,16 +160,15 @@ public class ConnectorResource {
     @Endpoint(
             id = "deleteConnector",
             summary = "Delete a connector",
-            description = "Its secrets, position and consumer are deleted too.")
+            description = "Its secrets, position and consumer are deleted too.",
+            dryRun = true)
     public RestResponse<Object> delete(
             @PathParam("account") String account,
             @PathParam("connector") String id,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun) {
+            @HeaderParam("If-Match") String ifMatch) {
         ConnectorRow row = connectors.forChange(account, id);
         Etags.check(ifMatch, row.etag());
-        return commands.delete(
-                account, dryRun, scope -> connectors.delete(scope, row), () -> connectors.afterDeletion(row));
+        return connectors.delete(row).noContent();
     }
 
     @POST
@@ -232,7 +218,7 @@ public class ConnectorResource {
     public RestResponse<Connector> reset(
             @PathParam("account") String account, @PathParam("connector") String id, Body<Void> body) {
         body.requireEmpty();
-        return Etags.ok(connectors.reset(connectors.forChange(account, id)));
+        return connectors.reset(connectors.forChange(account, id)).ok();
     }
 
     @POST
@@ -248,18 +234,18 @@ public class ConnectorResource {
     public RestResponse<Connector> skip(
             @PathParam("account") String account, @PathParam("connector") String id, Body<ConnectorSkip> body) {
         ConnectorRow row = connectors.forChange(account, id);
-        return Etags.ok(
-                connectors.skip(row, Fields.required("position", body.read().position(), MAX_POSITION_BYTES)));
+        String position = Fields.required("position", body.read().position(), MAX_POSITION_BYTES);
+        return connectors.skip(row, position).ok();
     }
 
     private RestResponse<Connector> setPaused(String account, String id, boolean paused) {
         ConnectorRow row = connectors.forChange(account, id);
         Settings settings = new Settings(
                 row.settings().name(), paused, row.definition(), row.settings().secrets());
-        return Etags.ok(connectors.update(row, new Draft(settings, Map.of())));
+        return connectors.update(row, new Draft(settings, Map.of())).ok();
     }
 
     private ConnectorRow read(String account, String id) {
-        return access.require(account, Permission.CONNECTORS_READ, (scope, _) -> rows.get(scope, account, id));
+        return access.require(account, (scope, _) -> rows.get(scope, account, id));
     }
 }

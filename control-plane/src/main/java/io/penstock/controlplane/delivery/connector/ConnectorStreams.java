@@ -11,7 +11,6 @@ import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.StreamPlace;
 import io.penstock.controlplane.clients.region.Regions;
-import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.support.problem.ErrorCode;
@@ -41,8 +40,7 @@ class ConnectorStreams {
      * @param knownFilters those that the connector has already, which are not checked again
      */
     String check(String account, Definition definition, List<String> knownFilters) {
-        StreamAccess.Found stream = JetStream.ifThere(
-                        () -> streams.find(account, definition.stream(), Permission.CONNECTORS_WRITE))
+        StreamAccess.Found stream = JetStream.ifThere(() -> streams.find(account, definition.stream()))
                 .orElseThrow(() -> Fields.invalid("stream", "the account has no stream " + definition.stream()));
         if (definition.type().inbound()) {
             JsonNode config = stream.info().path("config");
@@ -92,8 +90,7 @@ class ConnectorStreams {
     /** A new or updated consumer inherits its stream's inactive threshold, so a pause would delete its position. */
     void requireLastingConsumers(String account, Definition definition) {
         if (!definition.type().inbound()) {
-            JsonNode info = streams.find(account, definition.stream(), Permission.CONNECTORS_WRITE)
-                    .info();
+            JsonNode info = streams.find(account, definition.stream()).info();
             Fields.check(
                     info.at("/config/consumer_limits/inactive_threshold").asLong() == 0,
                     "stream",
@@ -152,8 +149,7 @@ class ConnectorStreams {
             return;
         }
         String stream = definition.stream();
-        JsonNode info =
-                streams.find(account, stream, Permission.CONNECTORS_WRITE).info();
+        JsonNode info = streams.find(account, stream).info();
         if (definition.start() == Definition.Start.ALL
                 && info.at("/config/retention").asText().equals("interest")) {
             put(account, stream, ConnectorConsumer.config(id + TEMPORARY, definition), "", /* dryRun= */ false);

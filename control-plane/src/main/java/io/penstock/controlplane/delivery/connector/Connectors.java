@@ -1,17 +1,17 @@
 package io.penstock.controlplane.delivery.connector;
 
-import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.connectorapi.ConnectorConsumer;
 import io.penstock.connectorapi.Definition;
 import io.penstock.connectorapi.SealRequest;
 import io.penstock.controlplane.clients.accountservice.AccountService;
+import io.penstock.controlplane.clients.command.Change;
+import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRun;
-import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.delivery.connector.ConnectorBodies.Connector;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.web.Idempotency;
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Secrets;
@@ -45,8 +45,7 @@ class Connectors {
     private final ConnectorStreams streams;
     private final ConnectorCleanup cleanup;
     private final AccountService accountService;
-    private final Idempotency idempotency;
-    private final DryRuns dryRuns;
+    private final Commands commands;
     private final Secrets secrets;
     private final Ids ids;
 
@@ -57,8 +56,7 @@ class Connectors {
             ConnectorStreams streams,
             ConnectorCleanup cleanup,
             AccountService accountService,
-            Idempotency idempotency,
-            DryRuns dryRuns,
+            Commands commands,
             Secrets secrets,
             Ids ids) {
         this.request = request;
@@ -67,8 +65,7 @@ class Connectors {
         this.streams = streams;
         this.cleanup = cleanup;
         this.accountService = accountService;
-        this.idempotency = idempotency;
-        this.dryRuns = dryRuns;
+        this.commands = commands;
         this.secrets = secrets;
         this.ids = ids;
     }
@@ -82,16 +79,31 @@ class Connectors {
         });
     }
 
-    DryRun tryCreate(String account, Draft draft) {
+    /** A new connector, and the signing secret that was generated for it, or null. */
+    record Created(ConnectorRow row, String secret) {
+        Answer<Connector> answer() {
+            return Answer.of(201, row.view(secret)).replayedAs(row.view()).at(row.path());
+        }
+    }
+
+    Change<Created> create(String account, Draft draft) {
+        return commands.staged(() -> prepareCreate(account, draft)).plan(() -> tryCreate(account, draft));
+    }
+
+    Change<Connector> update(ConnectorRow row, Draft draft) {
+        return commands.staged(() -> prepareUpdate(row, draft)).plan(() -> tryUpdate(row, draft));
+    }
+
+    private DryRun tryCreate(String account, Draft draft) {
         String id = ids.next("conn");
         String region = admit(account, id, draft.settings());
-        return dryRuns.of(
+        return commands.rolledBack(
                 account,
                 scope -> Outcome.of(rows.insert(scope, account, id, region, draft.unsealed())
                         .view()));
     }
 
-    Answer<Connector> create(String account, Draft draft) {
+    private Change<Created> prepareCreate(String account, Draft draft) {
         String id = ids.next("conn");
         Definition definition = draft.settings().definition();
         String region = admit(account, id, draft.settings());
@@ -105,34 +117,30 @@ class Connectors {
         Settings settings = sealed(account, id, new Draft(draft.settings(), entered));
         prepareUndo(account, id, definition);
         streams.createConsumer(account, id, definition, /* dryRun= */ false);
-        return write(account, scope -> {
-            ConnectorRow row = rows.insert(scope, account, id, region, settings);
-            return idempotency.settle(
-                    new Answer<>(201, row.view(generated), row.view(), row.etag(), row.path()));
-        });
+        return commit(account, scope -> new Created(rows.insert(scope, account, id, region, settings), generated));
     }
 
-    DryRun tryUpdate(ConnectorRow row, Draft draft) {
+    private DryRun tryUpdate(ConnectorRow row, Draft draft) {
         String region = admitChange(row, draft.settings());
         if (!draft.settings().definition().equals(row.definition())) {
             streams.updateConsumer(row.account(), row.id(), draft.settings().definition(), /* dryRun= */ true);
         }
 
-        return dryRuns.of(
+        return commands.rolledBack(
                 row.account(),
                 scope -> Outcome.changed(
                         row.view(),
                         rows.update(scope, row, region, draft.unsealed()).view()));
     }
 
-    Connector update(ConnectorRow row, Draft draft) {
+    private Change<Connector> prepareUpdate(ConnectorRow row, Draft draft) {
         String region = admitChange(row, draft.settings());
         Settings settings = sealed(row.account(), row.id(), draft);
         if (!settings.definition().equals(row.definition())) {
             prepareUndo(row.account(), row.id(), row.definition());
             streams.updateConsumer(row.account(), row.id(), settings.definition(), /* dryRun= */ false);
         }
-        return write(row.account(), scope -> {
+        return commit(row.account(), scope -> {
             ConnectorRow after = rows.update(scope, row, region, settings);
             cleanup.schedule(scope, row.account(), row.id(), row.definition().stream(), REVOKE_AFTER);
             return after.view();
@@ -140,7 +148,11 @@ class Connectors {
     }
 
     /** The previous runner is revoked first, so that it cannot take messages from the new consumer. */
-    Connector reset(ConnectorRow row) {
+    Change<Connector> reset(ConnectorRow row) {
+        return commands.staged(() -> prepareReset(row));
+    }
+
+    private Change<Connector> prepareReset(ConnectorRow row) {
         String account = row.account();
         String region =
                 streams.check(account, row.definition(), row.definition().filterSubjects());
@@ -153,21 +165,24 @@ class Connectors {
             write(account, _ -> rows.abandonReset(row));
             throw failed;
         }
-        return write(account, scope -> rows.endReset(scope, held, region).view());
+        return commit(account, scope -> rows.endReset(scope, held, region).view());
     }
 
-    Connector skip(ConnectorRow row, String position) {
-        return write(row.account(), scope -> rows.skip(scope, row, position).view());
+    Change<Connector> skip(ConnectorRow row, String position) {
+        return commit(row.account(), scope -> rows.skip(scope, row, position).view());
     }
 
-    Outcome<Connector> delete(Scope scope, ConnectorRow row) {
-        rows.delete(scope, row);
-        cleanup.schedule(scope, row.account(), row.id(), row.definition().stream(), REVOKE_AFTER);
-        return Outcome.deleted(row.view());
+    Change<Connector> delete(ConnectorRow row) {
+        return commands.inTransaction(row.account(), scope -> {
+                    rows.delete(scope, row);
+                    cleanup.schedule(scope, row.account(), row.id(), row.definition().stream(), REVOKE_AFTER);
+                    return Outcome.deleted(row.view());
+                })
+                .then(_ -> afterDeletion(row));
     }
 
     /** Frees the consumer at once, so that a replacement fits the stream's limits. */
-    void afterDeletion(ConnectorRow row) {
+    private void afterDeletion(ConnectorRow row) {
         try {
             streams.deleteConsumer(row.account(), row.id(), row.definition().stream());
         } catch (RuntimeException failed) {
@@ -235,7 +250,15 @@ class Connectors {
         }
     }
 
+    /** The last transaction of a change. */
+    private <T> Change<T> commit(String account, Function<Scope, T> work) {
+        return commands.inTransaction(account, scope -> {
+            access.check(scope, account);
+            return Outcome.of(work.apply(scope));
+        });
+    }
+
     private <T> T write(String account, Function<Scope, T> work) {
-        return access.require(account, Permission.CONNECTORS_WRITE, (scope, _) -> work.apply(scope));
+        return access.require(account, (scope, _) -> work.apply(scope));
     }
 }

@@ -1,14 +1,13 @@
 package io.penstock.controlplane.delivery.consumer;
 
-import io.penstock.controlplane.clients.command.DryRun;
-import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.StatusViews;
 import io.penstock.controlplane.clients.broker.Statuses;
 import io.penstock.controlplane.clients.broker.Views;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
@@ -17,7 +16,6 @@ import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Listing;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
@@ -58,7 +56,7 @@ public class ConsumerResource {
     private final JetStream jetStream;
     private final Consumers consumers;
     private final Paging paging;
-    private final Idempotency idempotency;
+    private final Commands commands;
 
     ConsumerResource(
             Statuses statuses,
@@ -67,14 +65,14 @@ public class ConsumerResource {
             JetStream jetStream,
             Consumers consumers,
             Paging paging,
-            Idempotency idempotency) {
+            Commands commands) {
         this.statuses = statuses;
         this.diagnoses = diagnoses;
         this.access = access;
         this.jetStream = jetStream;
         this.consumers = consumers;
         this.paging = paging;
-        this.idempotency = idempotency;
+        this.commands = commands;
     }
 
     /** Until when. */
@@ -104,7 +102,7 @@ public class ConsumerResource {
             @PathParam("stream") String stream,
             @QueryParam("include_status") boolean includeStatus,
             @Context UriInfo uri) {
-        access.require(account, stream, Permission.CONSUMERS_READ);
+        access.require(account, stream);
         List<JsonNode> infos = jetStream.consumers(account, stream);
         Paging.Page<ObjectNode> page = Listing.page(
                 paging,
@@ -119,25 +117,19 @@ public class ConsumerResource {
     @POST
     @Requires(Permission.CONSUMERS_WRITE)
     @Consumes("application/json")
-    @Endpoint(id = "createConsumer", summary = "Create a consumer", parameters = "IdemKey")
+    @Endpoint(id = "createConsumer", summary = "Create a consumer", dryRun = true, parameters = "IdemKey")
     @Returns(status = 201, schema = "Consumer", dryRun = "ConsumerDryRun")
     public RestResponse<ObjectNode> create(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
-            @QueryParam("dry_run") boolean dryRun,
             @Doc(schema = "ConsumerCreate") Body<ObjectNode> body) {
         ObjectNode wanted = Consumers.wanted(body.object());
-        access.require(account, stream, Permission.CONSUMERS_WRITE);
-        if (dryRun) {
-            return DryRuns.answer(consumers.tryCreate(account, stream, wanted));
-        }
-        return idempotency.onceResuming(body.bytes(), earlier -> {
-            ObjectNode made = consumers.create(account, stream, wanted, earlier);
-            return Answer.created(
-                    made,
-                    made.path("etag").asText(),
-                    Consumers.path(account, stream, made.path("name").asText()));
-        });
+        access.require(account, stream);
+        return commands.resumable(earlier -> consumers.create(account, stream, wanted, earlier))
+                .plan(() -> consumers.tryCreate(account, stream, wanted))
+                .once(body)
+                .created(made ->
+                        Consumers.path(account, stream, made.path("name").asText()));
     }
 
     @GET
@@ -150,12 +142,12 @@ public class ConsumerResource {
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
             @QueryParam("include_status") boolean includeStatus) {
-        JsonNode info = consumers.find(account, stream, consumer, Permission.CONSUMERS_READ);
+        JsonNode info = consumers.find(account, stream, consumer);
         ObjectNode shown = Views.consumer(account, info);
         if (includeStatus) {
             diagnoses.addTo(account, List.of(shown), List.of(info));
         }
-        return answer(shown);
+        return ResponseBuilder.ok(shown).header("ETag", Views.etag(info)).build();
     }
 
     @GET
@@ -167,7 +159,7 @@ public class ConsumerResource {
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer) {
-        access.require(account, stream, Permission.CONSUMERS_READ);
+        access.require(account, stream);
         return statuses.consumer(account, stream, StreamAccess.checked(consumer));
     }
 
@@ -185,7 +177,7 @@ public class ConsumerResource {
             @PathParam("consumer") String consumer,
             @Context UriInfo uri) {
         Window window = paging.window(uri, MAX_PENDING_PAGE);
-        access.require(account, stream, Permission.CONSUMERS_READ);
+        access.require(account, stream);
 
         JsonNode status =
                 statuses.withPending(account, stream, StreamAccess.checked(consumer), window.after(), window.size());
@@ -199,125 +191,117 @@ public class ConsumerResource {
     @Requires(Permission.CONSUMERS_WRITE)
     @Path("/{consumer}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    @Endpoint(id = "updateConsumer", summary = "Change a consumer", parameters = "IfMatchRequired")
+    @Endpoint(id = "updateConsumer", summary = "Change a consumer", dryRun = true, parameters = "IfMatchRequired")
     @Returns(schema = "Consumer", dryRun = "ConsumerDryRun")
     public RestResponse<ObjectNode> update(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
             @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
             @Doc(schema = "ConsumerPatch") Body<ObjectNode> body) {
         ObjectNode patch = Consumers.fields(body.object());
-        JsonNode current = consumers.find(account, stream, consumer, Permission.CONSUMERS_WRITE);
+        JsonNode current = consumers.find(account, stream, consumer);
         Etags.require(ifMatch, Views.etag(current));
-        return dryRun
-                ? DryRuns.answer(consumers.tryUpdate(account, current, patch))
-                : answer(consumers.update(account, current, patch));
+        return commands.of(() -> consumers.update(account, current, patch))
+                .plan(() -> consumers.tryUpdate(account, current, patch))
+                .ok();
     }
 
     @DELETE
     @Requires(Permission.CONSUMERS_WRITE)
     @Path("/{consumer}")
-    @Endpoint(id = "deleteConsumer", summary = "Delete a consumer", parameters = "IfMatchRequired")
+    @Endpoint(id = "deleteConsumer", summary = "Delete a consumer", dryRun = true, parameters = "IfMatchRequired")
     @Returns(dryRun = "ConsumerDeleteDryRun")
     public RestResponse<Object> delete(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun) {
-        JsonNode current = consumers.find(account, stream, consumer, Permission.CONSUMERS_WRITE);
+            @HeaderParam("If-Match") String ifMatch) {
+        JsonNode current = consumers.find(account, stream, consumer);
         Etags.require(ifMatch, Views.etag(current));
-        if (dryRun) {
-            return DryRuns.answer(consumers.tryDelete(account, current));
-        }
-        consumers.delete(account, stream, consumer, current);
-        return RestResponse.noContent();
+        return commands.action(() -> consumers.delete(account, stream, consumer, current))
+                .plan(() -> consumers.tryDelete(account, current))
+                .noContent();
     }
 
     @POST
     @Requires(Permission.CONSUMERS_WRITE)
     @Path("/{consumer}/actions/pause")
     @Consumes("application/json")
-    @Endpoint(id = "pauseConsumer", summary = "Pause a consumer until a time", parameters = "IdemKey")
+    @Endpoint(id = "pauseConsumer", summary = "Pause a consumer until a time", dryRun = true, parameters = "IdemKey")
     @Returns(schema = "Consumer")
     public RestResponse<ObjectNode> pause(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
-            @QueryParam("dry_run") boolean dryRun,
             Body<PauseRequest> body) {
         PauseRequest form = body.read();
-        return act(account, stream, consumer, dryRun, body.bytes(), new Consumers.Action.Pause(form.pauseUntil()));
+        return act(account, stream, consumer, body, new Consumers.Action.Pause(form.pauseUntil()));
     }
 
     @POST
     @Requires(Permission.CONSUMERS_WRITE)
     @Path("/{consumer}/actions/resume")
     @Consumes("application/json")
-    @Endpoint(id = "resumeConsumer", summary = "Let a paused consumer go on", parameters = "IdemKey")
+    @Endpoint(id = "resumeConsumer", summary = "Let a paused consumer go on", dryRun = true, parameters = "IdemKey")
     @Returns(schema = "Consumer")
     public RestResponse<ObjectNode> resume(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
-            @QueryParam("dry_run") boolean dryRun,
             Body<Void> body) {
         body.requireEmpty();
-        return act(account, stream, consumer, dryRun, body.bytes(), new Consumers.Action.Pause(null));
+        return act(account, stream, consumer, body, new Consumers.Action.Pause(null));
     }
 
     @POST
     @Requires(Permission.CONSUMERS_WRITE)
     @Path("/{consumer}/actions/reset")
     @Consumes("application/json")
-    @Endpoint(id = "resetConsumer", summary = "Move a consumer to another position", parameters = "IdemKey")
+    @Endpoint(
+            id = "resetConsumer",
+            summary = "Move a consumer to another position",
+            dryRun = true,
+            parameters = "IdemKey")
     @Returns(schema = "Consumer")
     public RestResponse<ObjectNode> reset(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
-            @QueryParam("dry_run") boolean dryRun,
             Body<ResetRequest> body) {
         ResetRequest form = body.read();
-        return act(account, stream, consumer, dryRun, body.bytes(), new Consumers.Action.Reset(form.seq()));
+        return act(account, stream, consumer, body, new Consumers.Action.Reset(form.seq()));
     }
 
     @POST
     @Requires(Permission.CONSUMERS_WRITE)
     @Path("/{consumer}/actions/unpin")
     @Consumes("application/json")
-    @Endpoint(id = "unpinConsumer", summary = "Take the pin from the client that holds it", parameters = "IdemKey")
+    @Endpoint(
+            id = "unpinConsumer",
+            summary = "Take the pin from the client that holds it",
+            dryRun = true,
+            parameters = "IdemKey")
     @Returns(schema = "Consumer")
     public RestResponse<ObjectNode> unpin(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
-            @QueryParam("dry_run") boolean dryRun,
             Body<UnpinRequest> body) {
         UnpinRequest form = body.read();
-        return act(account, stream, consumer, dryRun, body.bytes(), new Consumers.Action.Unpin(form.group()));
+        return act(account, stream, consumer, body, new Consumers.Action.Unpin(form.group()));
     }
 
     private RestResponse<ObjectNode> act(
-            String account, String stream, String consumer, boolean dryRun, byte[] body, Consumers.Action action) {
-        JsonNode current = consumers.find(account, stream, consumer, Permission.CONSUMERS_WRITE);
-        if (dryRun) {
-            consumers.tryAction(account, current, action);
-            return DryRuns.answer(DryRun.action(
-                    Map.of("messages", current.path("num_pending").asText("0"))));
-        }
-        return idempotency.once(body, () -> {
-            ObjectNode after = consumers.act(account, stream, consumer, action);
-            return new Answer<>(
-                    200, after, after, after.path("etag").asText(), null);
-        });
-    }
-
-    private static RestResponse<ObjectNode> answer(ObjectNode consumer) {
-        return ResponseBuilder.ok(consumer)
-                .header("ETag", consumer.path("etag").asText())
-                .build();
+            String account, String stream, String consumer, Body<?> body, Consumers.Action action) {
+        JsonNode current = consumers.find(account, stream, consumer);
+        return commands.of(() -> consumers.act(account, stream, consumer, action))
+                .plan(() -> {
+                    consumers.tryAction(account, current, action);
+                    return DryRun.action(
+                            Map.of("messages", current.path("num_pending").asText("0")));
+                })
+                .once(body)
+                .ok();
     }
 }

@@ -9,7 +9,6 @@ import io.penstock.controlplane.clients.broker.ConsumerMetadata;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
-import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.streams.stream.Removals;
 import io.penstock.controlplane.streams.stream.StreamAccess;
@@ -55,8 +54,8 @@ public class Consumers {
     }
 
     /** The broker's info on a consumer of a living stream. */
-    public JsonNode find(String account, String stream, String consumer, Permission permission) {
-        access.require(account, stream, permission);
+    public JsonNode find(String account, String stream, String consumer) {
+        access.require(account, stream);
         return jetStream.consumer(account, stream, StreamAccess.checked(consumer));
     }
 

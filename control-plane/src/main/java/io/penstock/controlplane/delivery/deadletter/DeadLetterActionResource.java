@@ -1,9 +1,8 @@
 package io.penstock.controlplane.delivery.deadletter;
 
-import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.delivery.consumer.Consumers;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -12,7 +11,6 @@ import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.validation.constraints.Min;
@@ -21,9 +19,7 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.QueryParam;
 import java.util.List;
-import java.util.function.Supplier;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** What a consumer does with dead letters: setting them up and redriving them. */
@@ -35,13 +31,13 @@ public class DeadLetterActionResource {
     private final Consumers consumers;
     private final DeadLetterSetups setups;
     private final Redrives redrives;
-    private final Idempotency idempotency;
+    private final Commands commands;
 
-    DeadLetterActionResource(Consumers consumers, DeadLetterSetups setups, Redrives redrives, Idempotency idempotency) {
+    DeadLetterActionResource(Consumers consumers, DeadLetterSetups setups, Redrives redrives, Commands commands) {
         this.consumers = consumers;
         this.setups = setups;
         this.redrives = redrives;
-        this.idempotency = idempotency;
+        this.commands = commands;
     }
 
     /** How to set dead letters up; every field has a default. */
@@ -101,19 +97,20 @@ public class DeadLetterActionResource {
             description = "Finds or makes the stream that stores them, then sets `dead_letter_subject` and "
                     + "`max_deliver`. Making or changing the stream needs `streams:write`. Safe to repeat. A "
                     + "dry run has the same answer and changes nothing.",
+            dryRun = true,
             parameters = "IdemKey")
     @Returns(dryRun = "DeadLetterSetupResult")
     public RestResponse<DeadLetterSetupResult> setUp(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
-            @QueryParam("dry_run") boolean dryRun,
             Body<DeadLetterSetup> body) {
         DeadLetterSetup form = body.read();
-        JsonNode info = consumers.find(account, stream, consumer, Permission.CONSUMERS_WRITE);
-        return dryRun
-                ? DryRuns.answer(setups.run(account, info, form, true))
-                : once(body.bytes(), () -> setups.run(account, info, form, false));
+        JsonNode info = consumers.find(account, stream, consumer);
+        return commands.of(() -> setups.run(account, info, form, false))
+                .plan(() -> setups.run(account, info, form, true))
+                .once(body)
+                .ok();
     }
 
     @POST
@@ -126,20 +123,21 @@ public class DeadLetterActionResource {
             description = "Goes on after the answer; the consumer's status shows the progress. A message leaves the"
                     + " dead-letter stream once it is handed over. A dry run has the count in "
                     + "`affected.messages`.",
+            dryRun = true,
             parameters = "IdemKey")
     @Returns(schema = "Redrive")
     public RestResponse<ObjectNode> redrive(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
-            @QueryParam("dry_run") boolean dryRun,
             Body<RedriveRequest> body) {
         RedriveRequest form = body.read();
-        JsonNode info = consumers.find(account, stream, consumer, Permission.CONSUMERS_WRITE);
+        JsonNode info = consumers.find(account, stream, consumer);
         ObjectNode request = redrives.request(account, form);
-        return dryRun
-                ? DryRuns.answer(redrives.count(account, info, request))
-                : once(body.bytes(), () -> redrives.start(account, info, request));
+        return commands.of(() -> redrives.start(account, info, request))
+                .plan(() -> redrives.count(account, info, request))
+                .once(body)
+                .ok();
     }
 
     @POST
@@ -151,25 +149,19 @@ public class DeadLetterActionResource {
             summary = "Stop a redrive",
             description = "What was not handed over stays in the dead-letter stream. Without a running redrive "
                     + "nothing happens.",
+            dryRun = true,
             parameters = "IdemKey")
     @Returns(schema = "ConsumerStatus")
     public RestResponse<ObjectNode> cancel(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
-            @QueryParam("dry_run") boolean dryRun,
             Body<Void> body) {
         body.requireEmpty();
-        JsonNode info = consumers.find(account, stream, consumer, Permission.CONSUMERS_WRITE);
-        return dryRun
-                ? DryRuns.answer(redrives.tryCancel(account, info))
-                : once(body.bytes(), () -> redrives.cancel(account, info));
-    }
-
-    private <T> RestResponse<T> once(byte[] body, Supplier<T> work) {
-        return idempotency.once(body, () -> {
-            T done = work.get();
-            return new Answer<>(200, done, done, null, null);
-        });
+        JsonNode info = consumers.find(account, stream, consumer);
+        return commands.of(() -> redrives.cancel(account, info))
+                .plan(() -> redrives.tryCancel(account, info))
+                .once(body)
+                .ok();
     }
 }

@@ -8,7 +8,6 @@ import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.Parallel;
 import io.penstock.controlplane.clients.broker.Statuses;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
-import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.streams.stream.StreamAccess;
@@ -68,19 +67,18 @@ public class DeadLetterPlaces {
     }
 
     /** The living stream that takes the subject. */
-    Optional<StreamAccess.Found> holder(String account, String subject, Permission permission) {
-        return access.list(account, subject, StreamKind.STREAM, permission, false).stream()
-                .findFirst();
+    Optional<StreamAccess.Found> holder(String account, String subject) {
+        return access.list(account, subject, StreamKind.STREAM, false).stream().findFirst();
     }
 
     /** Every place that may have dead letters for the filter, in order of keys. */
-    List<Place> of(String account, DeadLetterFilter filter, Permission permission) {
+    List<Place> of(String account, DeadLetterFilter filter) {
         Optional<Place> own = subjectOf(account, filter)
-                .flatMap(subject -> holder(account, subject, permission).map(stream -> place(stream, subject)));
+                .flatMap(subject -> holder(account, subject).map(stream -> place(stream, subject)));
         if (own.isPresent()) {
             return withEarlierSubjects(own.get());
         }
-        List<StreamAccess.Found> streams = access.list(account, null, StreamKind.STREAM, permission, false);
+        List<StreamAccess.Found> streams = access.list(account, null, StreamKind.STREAM, false);
         List<StreamAccess.Found> origins = streams.stream()
                 .filter(one -> filter.stream() == null || filter.stream().equals(one.name()))
                 .toList();
@@ -100,16 +98,16 @@ public class DeadLetterPlaces {
     }
 
     /** The parts of one stream that may have dead letters for the filter, in order of keys. */
-    List<Place> in(String account, String stream, DeadLetterFilter filter, Permission permission) {
-        Place whole = whole(account, stream, permission);
+    List<Place> in(String account, String stream, DeadLetterFilter filter) {
+        Place whole = whole(account, stream);
         return withEarlierSubjects(subjectOf(account, filter)
                 .filter(whole.stream()::takes)
                 .map(subject -> place(whole.stream(), subject))
                 .orElse(whole));
     }
 
-    Place whole(String account, String stream, Permission permission) {
-        return new Place(access.find(account, stream, permission), ">");
+    Place whole(String account, String stream) {
+        return new Place(access.find(account, stream), ">");
     }
 
     /** A consumer's present subject comes first, so that other consumers' letters do not delay the first page. */
@@ -120,8 +118,7 @@ public class DeadLetterPlaces {
     /** A page of consumers. The cursor is a stream and a consumer, or a stream alone when all of its consumers were seen. */
     StreamSubjects.Page<ObjectNode> consumers(String account, Window window) {
         String[] after = (window.after() == null ? "" : window.after()).split(" ", 2);
-        List<StreamAccess.Found> streams =
-                access.list(account, null, StreamKind.STREAM, Permission.CONSUMERS_READ, false);
+        List<StreamAccess.Found> streams = access.list(account, null, StreamKind.STREAM, false);
         List<StreamAccess.Found> ahead = streams.stream()
                 .filter(DeadLetterPlaces::hasConsumers)
                 .filter(stream -> stream.name().compareTo(after[0]) >= (after.length == 2 ? 0 : 1))

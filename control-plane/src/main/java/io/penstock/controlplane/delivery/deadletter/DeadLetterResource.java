@@ -1,9 +1,8 @@
 package io.penstock.controlplane.delivery.deadletter;
 
-import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
@@ -12,7 +11,6 @@ import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.MessageResource;
@@ -46,13 +44,13 @@ public class DeadLetterResource {
     private final DeadLetterPlaces places;
     private final DeadLetters letters;
     private final Paging paging;
-    private final Idempotency idempotency;
+    private final Commands commands;
 
-    DeadLetterResource(DeadLetterPlaces places, DeadLetters letters, Paging paging, Idempotency idempotency) {
+    DeadLetterResource(DeadLetterPlaces places, DeadLetters letters, Paging paging, Commands commands) {
         this.places = places;
         this.letters = letters;
         this.paging = paging;
-        this.idempotency = idempotency;
+        this.commands = commands;
     }
 
     /** A message that a consumer gave up on. */
@@ -166,9 +164,8 @@ public class DeadLetterResource {
             throw ProblemException.invalidQuery("reason", "max_deliver or terminated");
         }
         DeadLetterFilter filter = new DeadLetterFilter(stream, consumer, reason);
-        List<DeadLetterPlaces.Place> where = deadLetterStream == null
-                ? places.of(account, filter, Permission.MESSAGES_READ)
-                : places.in(account, deadLetterStream, filter, Permission.MESSAGES_READ);
+        List<DeadLetterPlaces.Place> where =
+                deadLetterStream == null ? places.of(account, filter) : places.in(account, deadLetterStream, filter);
         StreamSubjects.Page<DeadLetter> page = letters.list(account, where, filter, window, preview);
         return paging.page(window, page.rows(), page.next());
     }
@@ -181,21 +178,18 @@ public class DeadLetterResource {
             id = "discardDeadLetters",
             summary = "Discard dead letters",
             description = "A dry run has the same answer and changes nothing.",
+            dryRun = true,
             parameters = "IdemKey")
     @Returns(dryRun = "DiscardResult")
-    public RestResponse<DiscardResult> discard(
-            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<DiscardRequest> body) {
+    public RestResponse<DiscardResult> discard(@PathParam("account") String account, Body<DiscardRequest> body) {
         DiscardRequest form = body.read();
         Selection selection = Selection.of(form.sequences(), form.all());
         DeadLetterFilter filter = new DeadLetterFilter(form.stream(), form.consumer(), null);
-        DeadLetterPlaces.Place place = places.whole(account, form.deadLetterStream(), Permission.STREAMS_WRITE);
+        DeadLetterPlaces.Place place = places.whole(account, form.deadLetterStream());
         long from = form.startSeq() == null ? 1 : Long.parseLong(form.startSeq());
-        if (dryRun) {
-            return DryRuns.answer(letters.discard(account, place, filter, selection, from, true));
-        }
-        return idempotency.once(body.bytes(), () -> {
-            DiscardResult done = letters.discard(account, place, filter, selection, from, false);
-            return new Answer<>(200, done, done, null, null);
-        });
+        return commands.of(() -> letters.discard(account, place, filter, selection, from, false))
+                .plan(() -> letters.discard(account, place, filter, selection, from, true))
+                .once(body)
+                .ok();
     }
 }

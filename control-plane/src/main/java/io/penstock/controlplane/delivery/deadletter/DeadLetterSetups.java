@@ -83,9 +83,7 @@ class DeadLetterSetups {
             return DeadLetterDefaults.PLAIN;
         }
         String home = accounts.require(
-                account,
-                Permission.CONSUMERS_WRITE,
-                (_, row) -> regions.home(row.homeRegion).name());
+                account, (_, row) -> regions.home(row.homeRegion).name());
         return DeadLetterDefaults.of(
                 regionOf(account, origin).orElse(home), home, () -> plainIsElsewhere(account, home));
     }
@@ -122,9 +120,8 @@ class DeadLetterSetups {
             String subject,
             DeadLetterActionResource.DeadLetterSetup form,
             boolean dryRun) {
-        String holder = places.holder(account, subject, Permission.CONSUMERS_WRITE)
-                .map(StreamAccess.Found::name)
-                .orElse(null);
+        String holder =
+                places.holder(account, subject).map(StreamAccess.Found::name).orElse(null);
         String name = Objects.requireNonNullElse(
                 form.deadLetterStream(), Objects.requireNonNullElse(holder, defaults.stream()));
         if (!Names.isBrokerName(name)) {

@@ -7,7 +7,6 @@ import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.StatusViews;
 import io.penstock.controlplane.clients.broker.Statuses;
 import io.penstock.controlplane.clients.command.DryRun;
-import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.delivery.consumer.Consumers;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.platform.tenancy.Permission;

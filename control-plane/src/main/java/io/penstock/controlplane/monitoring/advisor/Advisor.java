@@ -3,6 +3,7 @@ package io.penstock.controlplane.monitoring.advisor;
 import io.penstock.controlplane.activity.sample.Sample;
 import io.penstock.controlplane.monitoring.history.Sampled;
 import io.penstock.controlplane.monitoring.history.Samples;
+import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.tenants.account.AccountRepository;
@@ -28,6 +29,7 @@ class Advisor {
     private final Samples samples;
     private final Event<Reviewed> reviewed;
     private final Clock clock;
+    private final Audit audit;
 
     /** The accounts that this process is checking on request. */
     private final Map<String, CompletableFuture<Void>> checking = new ConcurrentHashMap<>();
@@ -39,7 +41,8 @@ class Advisor {
             FactsReader reader,
             Samples samples,
             Event<Reviewed> reviewed,
-            Clock clock) {
+            Clock clock,
+            Audit audit) {
         this.tenancy = tenancy;
         this.accounts = accounts;
         this.states = states;
@@ -47,6 +50,7 @@ class Advisor {
         this.samples = samples;
         this.reviewed = reviewed;
         this.clock = clock;
+        this.audit = audit;
     }
 
     void sampled(@Observes Sampled event) {
@@ -89,10 +93,11 @@ class Advisor {
     }
 
     /** Removes a finding that was just fixed, and keeps a sample from before the fix from bringing it back. */
-    void fixed(Scope scope, String accountId, Finding finding) {
+    void fixed(Scope scope, String accountId, Finding finding, Fix fix) {
         AdvisorStateEntity row = states.lock(scope, accountId);
         row.checkedAt = clock.instant();
         states.store(row, states.review(row).without(finding, row.checkedAt));
+        audit.success(scope, "finding.fixed", finding.path(accountId), finding.auditDetails(Map.of("fix", fix.id())));
     }
 
     private void review(String orgId, Sample sample) {

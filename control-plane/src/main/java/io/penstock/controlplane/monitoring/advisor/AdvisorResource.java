@@ -1,12 +1,13 @@
 package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.monitoring.history.Samples;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Requires;
@@ -24,6 +25,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.jboss.resteasy.reactive.RestResponse;
 
 /** The state of an account's advisor, and its thresholds. */
 @Path("/v1/accounts/{account}/advisor")
@@ -35,14 +37,14 @@ public class AdvisorResource {
     private final AdvisorStates states;
     private final Advisor advisor;
     private final Samples samples;
-    private final Audit audit;
+    private final Commands commands;
 
-    AdvisorResource(AccountAccess access, AdvisorStates states, Advisor advisor, Samples samples, Audit audit) {
+    AdvisorResource(AccountAccess access, AdvisorStates states, Advisor advisor, Samples samples, Commands commands) {
         this.access = access;
         this.states = states;
         this.advisor = advisor;
         this.samples = samples;
-        this.audit = audit;
+        this.commands = commands;
     }
 
     /** The counts are of the findings that the caller may see. */
@@ -123,7 +125,7 @@ public class AdvisorResource {
     @Requires(Permission.STREAMS_READ)
     @Endpoint(id = "getAdvisor", summary = "Count the findings and read the advisor's settings")
     public AdvisorStatus get(@PathParam("account") String account) {
-        samples.wake(access.require(account, Permission.STREAMS_READ).orgId(), account);
+        samples.wake(access.require(account).orgId(), account);
         return status(account);
     }
 
@@ -137,7 +139,7 @@ public class AdvisorResource {
             description = "The advisor also checks after each sample of the account.")
     public AdvisorStatus check(@PathParam("account") String account, Body<Void> body) {
         body.requireEmpty();
-        advisor.check(access.require(account, Permission.STREAMS_READ).orgId(), account);
+        advisor.check(access.require(account).orgId(), account);
         return status(account);
     }
 
@@ -146,28 +148,27 @@ public class AdvisorResource {
     @Path("/settings")
     @Consumes({"application/merge-patch+json", "application/json"})
     @Endpoint(id = "updateAdvisorSettings", summary = "Change the advisor's windows and thresholds")
-    public AdvisorSettings update(@PathParam("account") String account, Body<AdvisorSettingsPatch> body) {
+    public RestResponse<AdvisorSettings> update(@PathParam("account") String account, Body<AdvisorSettingsPatch> body) {
         body.read();
         ObjectNode patch = body.object();
-        return access.require(account, Permission.ACCOUNTS_WRITE, (scope, _) -> {
-            AdvisorStateEntity row = states.lock(scope, account);
-            Thresholds before = Thresholds.of(states.settings(row));
-            ObjectNode own = states.settings(row).setAll(patch);
-            Thresholds after = Thresholds.of(own);
-            row.settings = own.toString();
-            if (!after.equals(before)) {
-                audit.success(
-                        scope,
-                        "advisor.updated",
-                        "/v1/accounts/" + account + "/advisor",
-                        Map.of("settings", AdvisorSettings.of(after)));
-            }
-            return AdvisorSettings.of(after);
-        });
+        return commands.inTransaction(account, scope -> {
+                    access.check(scope, account);
+                    AdvisorStateEntity row = states.lock(scope, account);
+                    Thresholds before = Thresholds.of(states.settings(row));
+                    ObjectNode own = states.settings(row).setAll(patch);
+                    Thresholds after = Thresholds.of(own);
+                    row.settings = own.toString();
+                    Outcome<AdvisorSettings> outcome = Outcome.of(AdvisorSettings.of(after));
+                    String path = "/v1/accounts/" + account + "/advisor";
+                    return after.equals(before)
+                            ? outcome
+                            : outcome.audited("advisor.updated", path, Map.of("settings", outcome.after()));
+                })
+                .ok();
     }
 
     private AdvisorStatus status(String account) {
-        return access.require(account, Permission.STREAMS_READ, (scope, _) -> {
+        return access.require(account, (scope, _) -> {
             AdvisorStateEntity row = states.read(account);
             List<Review.Entry> visible = FindingResource.visible(scope, states.entries(row));
             Map<Finding.Severity, Long> open = visible.stream()

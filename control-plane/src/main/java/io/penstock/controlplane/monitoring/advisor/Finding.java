@@ -3,11 +3,13 @@ package io.penstock.controlplane.monitoring.advisor;
 import com.fasterxml.jackson.annotation.JsonValue;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
+import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.support.web.Etags;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 
 /**
  * One risk of one target.
@@ -77,5 +79,15 @@ public record Finding(
     String etag() {
         return Etags.ofContent(
                 key() + basis + fixes.stream().map(fix -> fix.id() + fix.body()).toList());
+    }
+
+    String path(String account) {
+        return "/v1/accounts/" + account + "/findings/" + id();
+    }
+
+    Map<String, Object> auditDetails(Map<String, ?> more) {
+        Map<String, Object> details = Audit.named(target.words(), more);
+        details.put("kind", kind.code());
+        return details;
     }
 }

@@ -1,13 +1,14 @@
 package io.penstock.controlplane.monitoring.advisor;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Param;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Body;
@@ -57,7 +58,7 @@ public class FindingResource {
     private final Advisor advisor;
     private final Fixes fixes;
     private final Paging paging;
-    private final Audit audit;
+    private final Commands commands;
     private final Clock clock;
 
     FindingResource(
@@ -66,14 +67,14 @@ public class FindingResource {
             Advisor advisor,
             Fixes fixes,
             Paging paging,
-            Audit audit,
+            Commands commands,
             Clock clock) {
         this.access = access;
         this.states = states;
         this.advisor = advisor;
         this.fixes = fixes;
         this.paging = paging;
-        this.audit = audit;
+        this.commands = commands;
         this.clock = clock;
     }
 
@@ -175,16 +176,12 @@ public class FindingResource {
         if (!List.of("open", "dismissed").contains(state)) {
             throw ProblemException.invalidQuery("filter[state]", "open or dismissed");
         }
-        List<AdvisorFinding> all = access
-                .require(
-                        account,
-                        Permission.STREAMS_READ,
-                        (scope, _) -> visible(scope, states.entries(states.read(account))))
-                .stream()
-                .filter(entry -> "open".equals(state) == (entry.dismissal() == null))
-                .map(FindingResource::view)
-                .sorted(Comparator.comparing(FindingResource::position))
-                .toList();
+        List<AdvisorFinding> all =
+                access.require(account, (scope, _) -> visible(scope, states.entries(states.read(account)))).stream()
+                        .filter(entry -> "open".equals(state) == (entry.dismissal() == null))
+                        .map(FindingResource::view)
+                        .sorted(Comparator.comparing(FindingResource::position))
+                        .toList();
         return paging.slice(paging.window(uri), all, FindingResource::position);
     }
 
@@ -206,30 +203,35 @@ public class FindingResource {
             description = "Needs the fix's own permission too. The account is checked first: a finding that has "
                     + "ended gives 409, and one whose target or fix has changed gives 412. A repeat after a "
                     + "success gives 404.",
+            dryRun = true,
             parameters = "IfMatchRequired")
     @Param(
             name = "Idempotency-Key",
             in = "header",
             doc = @Doc(value = "Required for the fix that issues a credential.", maxLength = 255))
     @Returns(dryRun = "FixResult")
-    public FixResult fix(
+    public RestResponse<FixResult> fix(
             @PathParam("account") String account,
             @PathParam("finding") String id,
             @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
             @Doc(optional = true) Body<FixRequest> body) {
         FixRequest form = body.read();
         Finding finding =
                 stored(account, id).orElseThrow(ProblemException::notFound).finding();
         Etags.require(ifMatch, finding.etag());
         Fix fix = sized(chosen(finding, form.fix()), form.maxBytes());
-        Permission permission = fix.action().permission(finding.target());
-        String org = access.require(account, permission).orgId();
-        if (dryRun) {
-            JsonNode removes = fixes.apply(account, finding, fix, true).at("/impact/removes");
-            return new FixResult(false, view(finding, fix), removes.isObject() ? removes : null, null);
-        }
-        if (fix.action().needsConfirmation() && !finding.target().name().equals(form.confirm())) {
+        String org = access.require(account, fix.action().permission(finding.target()))
+                .orgId();
+        return commands.of(() -> apply(org, account, finding, fix, form.confirm()))
+                .plan(() -> {
+                    JsonNode removes = fixes.apply(account, finding, fix).at("/impact/removes");
+                    return new FixResult(false, view(finding, fix), removes.isObject() ? removes : null, null);
+                })
+                .ok();
+    }
+
+    private FixResult apply(String org, String account, Finding finding, Fix fix, String confirm) {
+        if (fix.action().needsConfirmation() && !finding.target().name().equals(confirm)) {
             throw ProblemException.invalidField(
                     ErrorCode.VALIDATION_FAILED,
                     "confirm",
@@ -238,11 +240,10 @@ public class FindingResource {
         }
         advisor.check(org, account);
         requireStillFound(account, finding);
-        JsonNode answer = fixes.apply(account, finding, fix, false);
+        JsonNode answer = fixes.apply(account, finding, fix);
         try {
-            access.require(account, permission, (scope, _) -> {
-                advisor.fixed(scope, account, finding);
-                record(scope, "finding.fixed", account, finding, Map.of("fix", fix.id()));
+            access.require(account, fix.action().permission(finding.target()), (scope, _) -> {
+                advisor.fixed(scope, account, finding, fix);
                 return null;
             });
             advisor.check(org, account);
@@ -303,26 +304,29 @@ public class FindingResource {
             String event,
             Map<String, ?> details,
             Function<Scope, Review.Dismissal> dismissal) {
-        return Etags.ok(access.require(account, Permission.STREAMS_READ, (scope, _) -> {
-            AdvisorStateEntity row = states.lock(scope, account);
-            Review review = states.review(row);
-            Review.Entry entry =
-                    review.find(id).filter(one -> mayRead(scope, one)).orElseThrow(ProblemException::notFound);
-            scope.require(entry.finding().kind().write());
-            Review.Dismissal next = dismissal.apply(scope);
-            if ((next == null) != (entry.dismissal() == null)) {
-                review = review.dismissing(entry, next);
-                states.store(row, review);
-                record(scope, event, account, entry.finding(), details);
-            }
-            return view(review.find(id).orElseThrow());
-        }));
+        return commands.inTransaction(account, scope -> {
+                    access.check(scope, account);
+                    AdvisorStateEntity row = states.lock(scope, account);
+                    Review review = states.review(row);
+                    Review.Entry entry =
+                            review.find(id).filter(one -> mayRead(scope, one)).orElseThrow(ProblemException::notFound);
+                    Finding finding = entry.finding();
+                    scope.require(finding.kind().write());
+                    Review.Dismissal next = dismissal.apply(scope);
+                    if ((next == null) == (entry.dismissal() == null)) {
+                        return Outcome.of(view(entry));
+                    }
+                    Review changed = review.dismissing(entry, next);
+                    states.store(row, changed);
+                    return Outcome.of(view(changed.find(id).orElseThrow()))
+                            .audited(event, finding.path(account), finding.auditDetails(details));
+                })
+                .ok();
     }
 
     private Optional<Review.Entry> stored(String account, String id) {
         return access.require(
                 account,
-                Permission.STREAMS_READ,
                 (scope, _) -> visible(scope, states.entries(states.read(account))).stream()
                         .filter(entry -> entry.finding().id().equals(id))
                         .findFirst());
@@ -362,12 +366,6 @@ public class FindingResource {
                         "fix",
                         "enum",
                         "one of " + finding.fixes().stream().map(Fix::id).collect(Collectors.joining(", "))));
-    }
-
-    private void record(Scope scope, String event, String account, Finding finding, Map<String, ?> more) {
-        Map<String, Object> details = Audit.named(finding.target().words(), more);
-        details.put("kind", finding.kind().code());
-        audit.success(scope, event, "/v1/accounts/" + account + "/findings/" + finding.id(), details);
     }
 
     private static String position(AdvisorFinding finding) {

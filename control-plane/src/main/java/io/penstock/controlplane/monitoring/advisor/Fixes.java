@@ -10,10 +10,10 @@ import io.penstock.controlplane.delivery.consumer.ConsumerResource.PauseRequest;
 import io.penstock.controlplane.delivery.consumer.Consumers;
 import io.penstock.controlplane.delivery.deadletter.DeadLetterActionResource;
 import io.penstock.controlplane.delivery.deadletter.DeadLetterActionResource.DeadLetterSetup;
-import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Bodies;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Durations;
+import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.provisioning.credential.CredentialResource;
 import io.penstock.controlplane.provisioning.credential.CredentialResource.IssueRequest;
 import io.penstock.controlplane.provisioning.credential.IssuanceResource;
@@ -48,6 +48,7 @@ class Fixes {
     private final Bodies bodies;
     private final ObjectMapper json;
     private final Clock clock;
+    private final RequestInfo request;
 
     Fixes(
             StreamResource streams,
@@ -61,7 +62,8 @@ class Fixes {
             IssuanceResource issuances,
             Bodies bodies,
             ObjectMapper json,
-            Clock clock) {
+            Clock clock,
+            RequestInfo request) {
         this.streams = streams;
         this.kvBuckets = kvBuckets;
         this.objectBuckets = objectBuckets;
@@ -74,33 +76,36 @@ class Fixes {
         this.bodies = bodies;
         this.json = json;
         this.clock = clock;
+        this.request = request;
     }
 
-    /** The operation's answer; a missing node where it has none. */
-    JsonNode apply(String account, Finding finding, Fix fix, boolean dryRun) {
+    /** The operation's answer, which is its plan in a dry run; a missing node where it has none. */
+    JsonNode apply(String account, Finding finding, Fix fix) {
+        return request.requiring(fix.action().permission(finding.target()), () -> call(account, finding, fix));
+    }
+
+    private JsonNode call(String account, Finding finding, Fix fix) {
         Target target = finding.target();
         String etag = currentEtag(account, finding, fix);
         Body<ObjectNode> body = body(fix.body(), ObjectNode.class);
         RestResponse<?> answer = switch (fix.action()) {
             case UPDATE_STREAM ->
                 switch (target.type()) {
-                    case KV_BUCKET -> kvBuckets.update(account, target.name(), etag, dryRun, body);
-                    case OBJECT_BUCKET -> objectBuckets.update(account, target.name(), etag, dryRun, body);
-                    default -> streams.update(account, target.name(), etag, null, dryRun, body);
+                    case KV_BUCKET -> kvBuckets.update(account, target.name(), etag, body);
+                    case OBJECT_BUCKET -> objectBuckets.update(account, target.name(), etag, body);
+                    default -> streams.update(account, target.name(), etag, null, body);
                 };
-            case CREATE_STREAM -> streams.create(account, dryRun, false, body);
-            case UPDATE_CONSUMER ->
-                consumerOperations.update(account, target.stream(), target.name(), etag, dryRun, body);
+            case CREATE_STREAM -> streams.create(account, false, body);
+            case UPDATE_CONSUMER -> consumerOperations.update(account, target.stream(), target.name(), etag, body);
             case SET_UP_DEAD_LETTERS ->
-                deadLetters.setUp(
-                        account, target.stream(), target.name(), dryRun, body(fix.body(), DeadLetterSetup.class));
-            case PAUSE_CONSUMER ->
-                consumerOperations.pause(account, target.stream(), target.name(), dryRun, pause(fix));
-            case DELETE_CONSUMER -> consumerOperations.delete(account, target.stream(), target.name(), etag, dryRun);
+                deadLetters.setUp(account, target.stream(), target.name(), body(fix.body(), DeadLetterSetup.class));
+            case PAUSE_CONSUMER -> consumerOperations.pause(account, target.stream(), target.name(), pause(fix));
+            case DELETE_CONSUMER -> consumerOperations.delete(account, target.stream(), target.name(), etag);
             case REVOKE_CREDENTIAL ->
-                issuances.revokeIssuance(target.id(), dryRun, body(fix.body(), RevokeRequest.class));
+                issuances.revokeIssuance(target.id(), request.dryRun(), body(fix.body(), RevokeRequest.class));
             case ISSUE_CREDENTIAL ->
-                credentials.issue(fix.body().path("user").asText(), dryRun, bodies.of(new byte[0], IssueRequest.class));
+                credentials.issue(
+                        fix.body().path("user").asText(), request.dryRun(), bodies.of(new byte[0], IssueRequest.class));
             case RESTART_COUNT -> RestResponse.noContent();
         };
         if (answer.getHeaderString("Idempotent-Replayed") != null) {
@@ -113,16 +118,15 @@ class Fixes {
     /** Refuses a stream or consumer that has changed since the finding. */
     private String currentEtag(String account, Finding finding, Fix fix) {
         Target target = finding.target();
-        Permission permission = fix.action().permission(target);
         if (target.stream() == null) {
             return null;
         }
         if (target.type() == Target.Type.CONSUMER) {
-            JsonNode info = consumers.find(account, target.stream(), target.name(), permission);
+            JsonNode info = consumers.find(account, target.stream(), target.name());
             requireSame(finding, Basis.of(info));
             return Views.etag(info);
         }
-        StreamAccess.Found found = streamAccess.find(account, target.stream(), permission);
+        StreamAccess.Found found = streamAccess.find(account, target.stream());
         requireSame(finding, Basis.of(found.info()));
         requireRoom(fix, found.info());
         return Views.etag(found.info(), found.deletionProtection());

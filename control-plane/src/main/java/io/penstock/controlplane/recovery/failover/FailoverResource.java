@@ -1,8 +1,7 @@
 package io.penstock.controlplane.recovery.failover;
 
-import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
@@ -10,7 +9,6 @@ import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.StreamAccess;
 import io.penstock.controlplane.streams.stream.StreamAccess.Found;
@@ -28,7 +26,6 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.QueryParam;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -43,13 +40,13 @@ public class FailoverResource {
     private final StreamAccess access;
     private final StreamSetup setup;
     private final Promotions promotions;
-    private final Idempotency idempotency;
+    private final Commands commands;
 
-    FailoverResource(StreamAccess access, StreamSetup setup, Promotions promotions, Idempotency idempotency) {
+    FailoverResource(StreamAccess access, StreamSetup setup, Promotions promotions, Commands commands) {
         this.access = access;
         this.setup = setup;
         this.promotions = promotions;
-        this.idempotency = idempotency;
+        this.commands = commands;
     }
 
     /** As in the API document. */
@@ -73,7 +70,11 @@ public class FailoverResource {
             @Doc(schema = "Stream") ObjectNode stream,
 
             @Nullable @Doc("Null when the mirror had been promoted before.")
-            Origin origin) {}
+            Origin origin) {
+        static Promotion of(Found stream, Origin origin) {
+            return new Promotion(StreamAccess.view(stream), origin);
+        }
+    }
 
     @POST
     @Requires(Permission.STREAMS_WRITE)
@@ -85,32 +86,26 @@ public class FailoverResource {
             description =
                     "The mirror gets the storage, replicas, limits and archive settings of the "
                             + "stream. Buckets, mirrors, work queues and interest streams are refused with 409. A dry run answers 200.",
+            dryRun = true,
             parameters = "IdemKey")
     @Returns(status = 201, schema = "Stream", dryRun = "Stream")
     public RestResponse<ObjectNode> mirror(
-            @PathParam("account") String account,
-            @PathParam("stream") String stream,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<RegionMirrorCreate> body) {
+            @PathParam("account") String account, @PathParam("stream") String stream, Body<RegionMirrorCreate> body) {
         RegionMirrorCreate form = body.read();
-        Found origin = access.find(account, stream, Permission.STREAMS_WRITE);
+        Found origin = access.find(account, stream);
         String region = form.region().strip().toLowerCase(Locale.ROOT);
         ObjectNode config = MirrorForm.of(origin.info(), region, form.name());
-        access.requireOpen(account, region, Permission.STREAMS_WRITE);
+        access.requireOpen(account, region);
         if (StreamKind.of(config.path("name").asText()) != StreamKind.STREAM) {
             throw ProblemException.invalidField(
                     ErrorCode.VALIDATION_FAILED, "name", "reserved", "names with KV_ and OBJ_ belong to buckets");
         }
-        if (dryRun) {
-            return RestResponse.ok(
-                    StreamAccess.view(setup.create(account, StreamKind.STREAM, config, true, Optional.empty())));
-        }
-        return idempotency.onceResuming(body.bytes(), earlier -> {
-            Found made = setup.create(account, StreamKind.STREAM, config, false, earlier);
-            ObjectNode shown = StreamAccess.view(made);
-            return Answer.created(
-                    shown, shown.path("etag").asText(), StreamKind.STREAM.path(account, made.name()));
-        });
+        return commands.resumable(
+                        earlier -> StreamAccess.view(setup.create(account, StreamKind.STREAM, config, false, earlier)))
+                .plan(() -> StreamAccess.view(setup.create(account, StreamKind.STREAM, config, true, Optional.empty())))
+                .once(body)
+                .created(
+                        _ -> StreamKind.STREAM.path(account, config.path("name").asText()));
     }
 
     @GET
@@ -121,7 +116,7 @@ public class FailoverResource {
             summary = "How far a mirror is behind its origin, and what a promotion would leave there",
             description = "409 unless the stream mirrors another stream of its account.")
     public RestResponse<Origin> origin(@PathParam("account") String account, @PathParam("mirror") String stream) {
-        return RestResponse.ok(promotions.origin(access.find(account, stream, Permission.STREAMS_READ)));
+        return RestResponse.ok(promotions.origin(access.find(account, stream)));
     }
 
     @POST
@@ -135,26 +130,19 @@ public class FailoverResource {
                     + "unreachable. The origin keeps its messages and takes no more. Consumers are not copied. "
                     + "Repeating it is harmless. A dry run shows the mirror as it is and its origin; it does "
                     + "not check `subjects`.",
+            dryRun = true,
             parameters = "IdemKey")
     @Returns(dryRun = "Promotion")
     public RestResponse<Promotion> promote(
             @PathParam("account") String account,
             @PathParam("mirror") String stream,
-            @QueryParam("dry_run") boolean dryRun,
             @Doc(optional = true) Body<PromotionRequest> body) {
         PromotionRequest form = body.read();
-        Found mirror = access.find(account, stream, Permission.STREAMS_WRITE);
-        if (dryRun) {
-            return DryRuns.answer(new Promotion(
-                    StreamAccess.view(mirror),
-                    Promotions.wasPromoted(mirror) ? null : promotions.tryPromote(mirror, form.subjects())));
-        }
-        return idempotency.once(body.bytes(), () -> {
-            Promotions.Promoted done = Promotions.wasPromoted(mirror)
-                    ? new Promotions.Promoted(mirror, null)
-                    : promotions.promote(mirror, form.subjects());
-            Promotion shown = new Promotion(StreamAccess.view(done.stream()), done.origin());
-            return new Answer<>(200, shown, shown, null, null);
-        });
+        Found mirror = access.find(account, stream);
+        boolean promoted = Promotions.wasPromoted(mirror);
+        return commands.of(() -> promoted ? Promotion.of(mirror, null) : promotions.promote(mirror, form.subjects()))
+                .plan(() -> Promotion.of(mirror, promoted ? null : promotions.tryPromote(mirror, form.subjects())))
+                .once(body)
+                .ok();
     }
 }

@@ -7,6 +7,7 @@ import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
+import io.penstock.controlplane.recovery.failover.FailoverResource.Promotion;
 import io.penstock.controlplane.streams.stream.StreamAccess.Found;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import io.penstock.controlplane.streams.stream.StreamOpened;
@@ -32,8 +33,6 @@ class Promotions {
         this.audit = audit;
         this.opened = opened;
     }
-
-    record Promoted(Found stream, Origin origin) {}
 
     /** The broker marks a stream that it has promoted. */
     static boolean wasPromoted(Found stream) {
@@ -65,7 +64,7 @@ class Promotions {
     }
 
     /** @param subjects null for those of the origin */
-    Promoted promote(Found mirror, List<String> subjects) {
+    Promotion promote(Found mirror, List<String> subjects) {
         Origin origin = origin(mirror);
         String account = mirror.account();
         ObjectNode body = request(subjects);
@@ -84,7 +83,7 @@ class Promotions {
                         origin.mirrorLastSeq()),
                 () -> jetStream.ensure(account, "STREAM.PROMOTE." + mirror.name(), body));
         JsonNode info = StreamOpened.aroundPromotion(opened, account, mirror.name(), promotion);
-        return new Promoted(new Found(account, info, mirror.deletionProtection()), settled(account, origin, info));
+        return Promotion.of(new Found(account, info, mirror.deletionProtection()), settled(account, origin, info));
     }
 
     /** Throws the refusal that {@link #promote} would get, and changes nothing. */

@@ -38,7 +38,7 @@ public class ClusterResource {
     public Topology.View get(@PathParam("account") String account) {
         broker.nodes(account).forEach(node -> heard.put(node.name(), node));
         return Topology.of(
-                access.list(account, null, StreamKind.STREAM, Permission.STREAMS_READ, /* allowStale= */ true).stream()
+                access.list(account, null, StreamKind.STREAM, /* allowStale= */ true).stream()
                         .map(StreamAccess.Found::info)
                         .toList(),
                 List.copyOf(heard.values()));

@@ -1,9 +1,7 @@
 package io.penstock.controlplane.streams.counter;
 
-import io.penstock.controlplane.clients.command.DryRun;
-import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
@@ -11,7 +9,6 @@ import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.PublishChecks;
@@ -31,7 +28,6 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
 import java.math.BigInteger;
-import java.util.Map;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** Counters. Each is a subject of a stream with {@code allow_msg_counter}, whose last message has the total. */
@@ -45,13 +41,13 @@ public class CounterResource {
     private final StreamAccess access;
     private final Counters counters;
     private final Paging paging;
-    private final Idempotency idempotency;
+    private final Commands commands;
 
-    CounterResource(StreamAccess access, Counters counters, Paging paging, Idempotency idempotency) {
+    CounterResource(StreamAccess access, Counters counters, Paging paging, Commands commands) {
         this.access = access;
         this.counters = counters;
         this.paging = paging;
-        this.idempotency = idempotency;
+        this.commands = commands;
     }
 
     /** A counter's total. */
@@ -91,8 +87,7 @@ public class CounterResource {
             @QueryParam("filter") @Doc("Only these subjects; wildcards allowed.") String filter,
             @Context UriInfo uri) {
         Window window = paging.window(uri, MAX_PAGE);
-        StreamSubjects.Page<Counter> page =
-                counters.list(find(account, stream, Permission.MESSAGES_READ), Publishing.filter(filter), window);
+        StreamSubjects.Page<Counter> page = counters.list(find(account, stream), Publishing.filter(filter), window);
         return paging.page(window, page.rows(), page.next());
     }
 
@@ -104,8 +99,7 @@ public class CounterResource {
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("subject") String subject) {
-        return counters.get(find(account, stream, Permission.MESSAGES_READ), Publishing.inPath(subject))
-                .orElseThrow(ProblemException::notFound);
+        return counters.get(find(account, stream), Publishing.inPath(subject)).orElseThrow(ProblemException::notFound);
     }
 
     @POST
@@ -117,28 +111,22 @@ public class CounterResource {
             description = "The stream needs `allow_msg_counter`. A counter starts at 0. If the broker's answer was "
                     + "lost, a repeat with the same `Idempotency-Key` within the stream's `duplicate_window` "
                     + "does not add again.",
+            dryRun = true,
             parameters = "IdemKey")
     public RestResponse<Counter> add(
-            @PathParam("account") String account,
-            @PathParam("stream") String stream,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<CounterAdd> body) {
+            @PathParam("account") String account, @PathParam("stream") String stream, Body<CounterAdd> body) {
         CounterAdd form = body.read();
-        StreamAccess.Found found = find(account, stream, Permission.MESSAGES_WRITE);
+        StreamAccess.Found found = find(account, stream);
         Publishing.requireStored(found, "subject", form.subject());
-        if (dryRun) {
-            PublishChecks.requireAcceptedBy(found.info(), 0);
-            return DryRuns.answer(DryRun.action(Map.of("entries", 1L)));
-        }
-        return idempotency.once(body.bytes(), () -> {
-            Counter after = counters.add(
-                    found, form.subject(), new BigInteger(form.increment().strip()));
-            return new Answer<>(200, after, after, null, null);
-        });
+        BigInteger increment = new BigInteger(form.increment().strip());
+        return commands.of(() -> counters.add(found, form.subject(), increment))
+                .plan(() -> PublishChecks.planEntry(found, 0))
+                .once(body)
+                .ok();
     }
 
-    private StreamAccess.Found find(String account, String stream, Permission permission) {
-        StreamAccess.Found found = access.find(account, stream, permission);
+    private StreamAccess.Found find(String account, String stream) {
+        StreamAccess.Found found = access.find(account, stream);
         Publishing.requireSwitch(found, "allow_msg_counter");
         return found;
     }

@@ -8,7 +8,6 @@ import io.penstock.controlplane.clients.broker.StreamScans;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
-import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.streams.stream.StreamAccess;
@@ -173,9 +172,7 @@ public class KvEntries {
 
     private void requireRoom(StreamAccess.Found bucket, Put put) {
         long payloadLimit = access.require(
-                bucket.account(),
-                Permission.MESSAGES_WRITE,
-                (scope, row) -> accounts.limits(row).payloadBytes());
+                bucket.account(), (scope, row) -> accounts.limits(row).payloadBytes());
         if (payloadLimit >= 0 && put.value().length > payloadLimit) {
             throw tooLarge(put, payloadLimit, "the account's limit payload_bytes");
         }

@@ -1,11 +1,10 @@
 package io.penstock.controlplane.streams.kv;
 
-import io.penstock.controlplane.clients.command.DryRun;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.Statuses;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
@@ -41,7 +40,6 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.List;
-import java.util.Map;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** Key-value buckets and their entries. */
@@ -56,12 +54,14 @@ public class KvResource {
     private final KvEntries entries;
     private final Statuses statuses;
     private final Paging paging;
+    private final Commands commands;
 
-    KvResource(Buckets buckets, KvEntries entries, Statuses statuses, Paging paging) {
+    KvResource(Buckets buckets, KvEntries entries, Statuses statuses, Paging paging, Commands commands) {
         this.buckets = buckets;
         this.entries = entries;
         this.statuses = statuses;
         this.paging = paging;
+        this.commands = commands;
     }
 
     /** A key that has a value. */
@@ -121,7 +121,7 @@ public class KvResource {
             @QueryParam("allow_stale") boolean allowStale,
             @QueryParam("include_status") boolean includeStatus,
             @Context UriInfo uri) {
-        Paging.Page<ObjectNode> page = buckets.list(account, KvForm.KV, Permission.KV_READ, allowStale, uri);
+        Paging.Page<ObjectNode> page = buckets.list(account, KvForm.KV, allowStale, uri);
         if (includeStatus) {
             addStatus(account, page.data());
         }
@@ -131,14 +131,13 @@ public class KvResource {
     @POST
     @Requires(Permission.KV_WRITE)
     @Consumes("application/json")
-    @Endpoint(id = "createKvBucket", summary = "Create a KV bucket", parameters = "IdemKey")
+    @Endpoint(id = "createKvBucket", summary = "Create a KV bucket", dryRun = true, parameters = "IdemKey")
     @Returns(status = 201, schema = "KvBucket")
     public RestResponse<ObjectNode> create(
             @PathParam("account") String account,
-            @QueryParam("dry_run") boolean dryRun,
             @QueryParam("replace_deleted") boolean replaceDeleted,
             @Doc(schema = "KvBucketCreate") Body<ObjectNode> body) {
-        return buckets.create(account, KvForm.KV, Permission.KV_WRITE, dryRun, replaceDeleted, body);
+        return buckets.create(account, KvForm.KV, replaceDeleted, body);
     }
 
     @GET
@@ -150,7 +149,7 @@ public class KvResource {
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @QueryParam("include_status") boolean includeStatus) {
-        ObjectNode shown = buckets.show(account, bucket, KvForm.KV, Permission.KV_READ);
+        ObjectNode shown = buckets.show(account, bucket, KvForm.KV);
         if (includeStatus) {
             addStatus(account, List.of(shown));
         }
@@ -163,51 +162,44 @@ public class KvResource {
     @Endpoint(id = "getKvBucketStatus", summary = "State and lag of a bucket's mirror and sources")
     @Returns(schema = "StreamStatus")
     public ObjectNode status(@PathParam("account") String account, @PathParam("bucket") String bucket) {
-        return statuses.stream(
-                account,
-                buckets.find(account, bucket, KvForm.KV, Permission.KV_READ).name());
+        return statuses.stream(account, buckets.find(account, bucket, KvForm.KV).name());
     }
 
     @PATCH
     @Requires(Permission.KV_WRITE)
     @Path("/{bucket}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    @Endpoint(id = "updateKvBucket", summary = "Change a KV bucket", parameters = "IfMatchRequired")
+    @Endpoint(id = "updateKvBucket", summary = "Change a KV bucket", dryRun = true, parameters = "IfMatchRequired")
     @Returns(schema = "KvBucket")
     public RestResponse<ObjectNode> update(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
             @Doc(schema = "KvBucketPatch") Body<ObjectNode> body) {
-        return buckets.update(account, bucket, KvForm.KV, Permission.KV_WRITE, ifMatch, dryRun, body);
+        return buckets.update(account, bucket, KvForm.KV, ifMatch, body);
     }
 
     @DELETE
     @Requires(Permission.KV_WRITE)
     @Path("/{bucket}")
-    @Endpoint(id = "deleteKvBucket", summary = "Delete a KV bucket", parameters = "IfMatchRequired")
+    @Endpoint(id = "deleteKvBucket", summary = "Delete a KV bucket", dryRun = true, parameters = "IfMatchRequired")
     public RestResponse<Object> delete(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
             @QueryParam("permanent") boolean permanent) {
-        return buckets.delete(account, bucket, KvForm.KV, Permission.KV_WRITE, ifMatch, dryRun, permanent);
+        return buckets.delete(account, bucket, KvForm.KV, ifMatch, permanent);
     }
 
     @POST
     @Requires(Permission.KV_WRITE)
     @Path("/{bucket}/actions/restore")
     @Consumes("application/json")
-    @Endpoint(id = "restoreKvBucket", summary = "Restore a deleted KV bucket", parameters = "IdemKey")
+    @Endpoint(id = "restoreKvBucket", summary = "Restore a deleted KV bucket", dryRun = true, parameters = "IdemKey")
     @Returns(schema = "KvBucket")
     public RestResponse<ObjectNode> restore(
-            @PathParam("account") String account,
-            @PathParam("bucket") String bucket,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<Void> body) {
-        return buckets.restore(account, bucket, KvForm.KV, Permission.KV_WRITE, dryRun, body);
+            @PathParam("account") String account, @PathParam("bucket") String bucket, Body<Void> body) {
+        return buckets.restore(account, bucket, KvForm.KV, body);
     }
 
     @GET
@@ -230,7 +222,7 @@ public class KvResource {
             @Context UriInfo uri) {
         Window window = paging.window(uri);
         KvEntries.Keys wanted = KvEntries.Keys.of(filter, prefix, contains);
-        StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV, Permission.KV_READ);
+        StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV);
         StreamSubjects.Page<KvKey> page = entries.keys(found, wanted, window.after(), window.size());
         return paging.page(window, page.rows(), page.next());
     }
@@ -249,7 +241,7 @@ public class KvResource {
             throw ProblemException.invalidQuery("revision", "a revision as a string of digits");
         }
         String checked = KvEntries.checked(key);
-        StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV, Permission.MESSAGES_READ);
+        StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV);
         return Etags.ok(entries.get(found, checked, revision == null ? null : Long.valueOf(revision)));
     }
 
@@ -257,13 +249,12 @@ public class KvResource {
     @Requires(Permission.MESSAGES_WRITE)
     @Path("/{bucket}/entries/{key:.+}")
     @Consumes("application/json")
-    @Endpoint(id = "putKvEntry", summary = "Set the value of a key")
+    @Endpoint(id = "putKvEntry", summary = "Set the value of a key", dryRun = true)
     public RestResponse<KvEntry> putEntry(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @PathParam("key") String key,
             @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
             Body<KvEntryPut> body) {
         KvEntryPut form = body.read();
         String checked = KvEntries.checked(key);
@@ -272,38 +263,32 @@ public class KvResource {
                 Publishing.payload("value", form.value(), form.encoding()),
                 form.createOnly() != null && form.createOnly(),
                 expected);
-        StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV, Permission.MESSAGES_WRITE);
+        StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV);
         refuseMirror(found);
         entries.check(found, checked, put);
-        if (dryRun) {
-            PublishChecks.requireAcceptedBy(found.info(), put.value().length);
-            return DryRuns.answer(DryRun.action(Map.of("entries", 1L)));
-        }
-        return Etags.ok(entries.put(found, checked, put));
+        return commands.of(() -> entries.put(found, checked, put))
+                .plan(() -> PublishChecks.planEntry(found, put.value().length))
+                .ok();
     }
 
     @DELETE
     @Requires(Permission.MESSAGES_WRITE)
     @Path("/{bucket}/entries/{key:.+}")
-    @Endpoint(id = "deleteKvEntry", summary = "Delete a key; its history stays unless purged")
+    @Endpoint(id = "deleteKvEntry", summary = "Delete a key; its history stays unless purged", dryRun = true)
     public RestResponse<Object> deleteEntry(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @PathParam("key") String key,
             @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
             @QueryParam("purge") @Doc(value = "Remove the key's history too.", byDefault = "false") boolean purge) {
         String checked = KvEntries.checked(key);
-        StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV, Permission.MESSAGES_WRITE);
+        StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV);
         refuseMirror(found);
         KvEntry there = entries.get(found, checked, null);
         Etags.check(ifMatch, there.etag());
-        if (dryRun) {
-            PublishChecks.requireAcceptedBy(found.info(), 0);
-            return DryRuns.answer(DryRun.action(Map.of("entries", 1L)));
-        }
-        entries.delete(found, checked, revision(ifMatch), purge);
-        return RestResponse.noContent();
+        return commands.action(() -> entries.delete(found, checked, revision(ifMatch), purge))
+                .plan(() -> PublishChecks.planEntry(found, 0))
+                .noContent();
     }
 
     private static void refuseMirror(StreamAccess.Found found) {

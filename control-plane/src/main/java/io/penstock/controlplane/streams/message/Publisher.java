@@ -54,8 +54,7 @@ class Publisher {
 
     Messaging.Outgoing checked(String account, MessageSend form) {
         String subject = form.subject().strip();
-        OwnSubjects.requirePublishable(
-                subject, access.require(account, Permission.MESSAGES_WRITE, (scope, row) -> accounts.mappings(row)));
+        OwnSubjects.requirePublishable(subject, access.require(account, (scope, row) -> accounts.mappings(row)));
         Map<String, List<String>> headers = Objects.requireNonNullElse(form.headers(), Map.of());
         headers.forEach(Publisher::checkHeader);
         byte[] payload = Publishing.payload("payload", Objects.requireNonNullElse(form.payload(), ""), form.encoding());

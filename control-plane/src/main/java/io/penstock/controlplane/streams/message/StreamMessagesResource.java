@@ -136,7 +136,7 @@ public class StreamMessagesResource {
             }
         }
         Browser.Query query = wanted.on(account, stream, MessageResource.preview(maxPayload));
-        streams.require(account, stream, Permission.MESSAGES_READ);
+        streams.require(account, stream);
         Supplier<Browser.Result> read = () -> newest > 0
                 ? browser.backward(query, window.after() == null ? 0 : Long.parseLong(window.after()), newest)
                 : browser.forward(
@@ -190,7 +190,7 @@ public class StreamMessagesResource {
         MessageQuery wanted = MessageQuery.of(uri.getQueryParameters(), decoders.open(account, stream));
         int most = MessageExports.MAX_ROWS;
         int rows = limit == null ? most : (int) MessageResource.number("limit", limit, 1, most);
-        StreamAccess.Found found = streams.find(account, stream, Permission.MESSAGES_READ);
+        StreamAccess.Found found = streams.find(account, stream);
         Browser.Query query = wanted.on(account, stream, Integer.MAX_VALUE);
         // The cursor holds the end too, so that an export of a growing stream ends.
         String[] cursor = window.after() == null ? null : window.after().split(" ", 2);
@@ -234,7 +234,7 @@ public class StreamMessagesResource {
             @QueryParam("subject") @Doc("Only these subjects; wildcards allowed.") String subject) {
         Decoder decoder = decoders.open(account, stream);
         tails.stream(
-                streams.find(account, stream, Permission.MESSAGES_READ),
+                streams.find(account, stream),
                 subject == null || subject.isBlank() ? ">" : subject.strip(),
                 decoder,
                 message -> Messages.view(message, Tails.PREVIEW, decoder));
@@ -248,7 +248,7 @@ public class StreamMessagesResource {
     }
 
     private String org(String account) {
-        return accounts.require(account, Permission.MESSAGES_READ).orgId();
+        return accounts.require(account).orgId();
     }
 
     /** The event says that there was a search but not for what: its text is payload, which readers of the log may not see. */
@@ -261,7 +261,7 @@ public class StreamMessagesResource {
                 "continued", uri.getQueryParameters().containsKey("page[after]"),
                 "messages", part.rows(),
                 "bytes", part.bytes().length);
-        accounts.require(query.account(), Permission.MESSAGES_READ, (scope, row) -> {
+        accounts.require(query.account(), (scope, row) -> {
             audit.success(scope, "messages.exported", StreamKind.STREAM.path(query.account(), query.stream()), details);
             return null;
         });

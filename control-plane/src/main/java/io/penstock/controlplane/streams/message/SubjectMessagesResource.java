@@ -1,9 +1,8 @@
 package io.penstock.controlplane.streams.message;
 
-import io.penstock.controlplane.clients.command.DryRun;
-import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.clients.broker.Messaging;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
@@ -12,7 +11,6 @@ import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Durations;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.Messages;
 import io.penstock.controlplane.streams.stream.PublishChecks;
@@ -44,13 +42,13 @@ public class SubjectMessagesResource {
     private final Publisher publisher;
     private final Tails tails;
     private final PublishChecks checks;
-    private final Idempotency idempotency;
+    private final Commands commands;
 
-    SubjectMessagesResource(Publisher publisher, Tails tails, PublishChecks checks, Idempotency idempotency) {
+    SubjectMessagesResource(Publisher publisher, Tails tails, PublishChecks checks, Commands commands) {
         this.publisher = publisher;
         this.tails = tails;
         this.checks = checks;
-        this.idempotency = idempotency;
+        this.commands = commands;
     }
 
     /** A message to send. */
@@ -94,18 +92,17 @@ public class SubjectMessagesResource {
             summary = "Publish a message",
             description = "On any subject but those of the broker (`$JS`, `$SYS`, `_INBOX` and the like). Waits for"
                     + " the acknowledgement when a stream takes the subject.",
+            dryRun = true,
             parameters = "IdemKey")
-    public RestResponse<PublishResult> publish(
-            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<MessageSend> body) {
+    public RestResponse<PublishResult> publish(@PathParam("account") String account, Body<MessageSend> body) {
         Messaging.Outgoing message = publisher.checked(account, body.read());
-        if (dryRun) {
-            checks.requireAccepted(account, message.subject(), message.payload().length);
-            return DryRuns.answer(DryRun.action(Map.of("messages", "1")));
-        }
-        return idempotency.once(body.bytes(), () -> {
-            PublishResult result = publisher.publish(account, message);
-            return new Answer<>(200, result, result, null, null);
-        });
+        return commands.of(() -> publisher.publish(account, message))
+                .plan(() -> {
+                    checks.requireAccepted(account, message.subject(), message.payload().length);
+                    return DryRun.action(Map.of("messages", "1"));
+                })
+                .once(body)
+                .ok();
     }
 
     @POST

@@ -1,7 +1,6 @@
 package io.penstock.controlplane.streams.mqtt;
 
-import io.penstock.controlplane.platform.web.Answer;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
@@ -10,7 +9,6 @@ import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.Browser;
@@ -29,7 +27,6 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.List;
@@ -50,15 +47,15 @@ public class MqttDeadLetterResource {
     private final AccountViews accounts;
     private final MqttLetters letters;
     private final Paging paging;
-    private final Idempotency idempotency;
+    private final Commands commands;
 
     MqttDeadLetterResource(
-            AccountAccess access, AccountViews accounts, MqttLetters letters, Paging paging, Idempotency idempotency) {
+            AccountAccess access, AccountViews accounts, MqttLetters letters, Paging paging, Commands commands) {
         this.access = access;
         this.accounts = accounts;
         this.letters = letters;
         this.paging = paging;
-        this.idempotency = idempotency;
+        this.commands = commands;
     }
 
     @Schema
@@ -124,7 +121,7 @@ public class MqttDeadLetterResource {
             description = "Newest first. Payloads are cut at 16,384 bytes. `page[size]` at most 100.")
     public Paging.Page<MqttDeadLetter> list(@PathParam("account") String account, @Context UriInfo uri) {
         Window window = paging.window(uri, MqttLetters.MAX_BATCH);
-        access.require(account, Permission.MESSAGES_READ);
+        access.require(account);
         Browser.Result page =
                 letters.newest(account, window.after() == null ? 0 : Long.parseLong(window.after()), window.size());
         return paging.page(
@@ -136,7 +133,7 @@ public class MqttDeadLetterResource {
     @Requires(Permission.MESSAGES_READ)
     @Endpoint(id = "getMqttDeadLetter", summary = "Read an MQTT dead letter with its whole payload")
     public MqttDeadLetter get(@PathParam("account") String account, @PathParam("seq") String seq) {
-        access.require(account, Permission.MESSAGES_READ);
+        access.require(account);
         return Optional.of(seq)
                 .filter(text -> text.matches(SEQUENCE))
                 .flatMap(text -> letters.read(account, Long.parseLong(text)))
@@ -154,22 +151,22 @@ public class MqttDeadLetterResource {
             description = "Publishes them oldest first at QoS 1, without the retain flag, and removes each once it is"
                     + " acknowledged. They are sent with the caller's rights, not the device's. Needs `messages:read`"
                     + " too. A dry run counts them, but does not ask their streams.",
+            dryRun = true,
             parameters = "IdemKey")
     @Returns(dryRun = "MqttSendResult")
-    public RestResponse<MqttSendResult> send(
-            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<MqttSendRequest> body) {
+    public RestResponse<MqttSendResult> send(@PathParam("account") String account, Body<MqttSendRequest> body) {
         MqttSendRequest form = body.read();
-        List<SubjectMapping> mappings =
-                access.require(account, Permission.MESSAGES_WRITE, (_, row) -> accounts.mappings(row));
+        List<SubjectMapping> mappings = access.require(account, (_, row) -> accounts.mappings(row));
         access.require(account, Permission.MESSAGES_READ);
         Optional<List<Long>> named = named(form.sequences(), form.all());
         MqttLetters.Route route = MqttLetters.Route.of(form.topic(), mappings);
         long from = form.startSeq() == null ? 1 : Long.parseLong(form.startSeq());
-        return answer(dryRun, body.bytes(), () -> {
-            MqttLetters.Batch batch = named.map(sequences -> new MqttLetters.Batch(sequences, null))
-                    .orElseGet(() -> letters.rejected(account, from));
-            return letters.send(account, batch, route, dryRun);
-        });
+        Supplier<MqttLetters.Batch> batch = () -> named.map(sequences -> new MqttLetters.Batch(sequences, null))
+                .orElseGet(() -> letters.rejected(account, from));
+        return commands.of(() -> letters.send(account, batch.get(), route, false))
+                .plan(() -> letters.send(account, batch.get(), route, true))
+                .once(body)
+                .ok();
     }
 
     @POST
@@ -180,32 +177,25 @@ public class MqttDeadLetterResource {
             id = "discardMqttDeadLetters",
             summary = "Discard MQTT dead letters",
             description = "A dry run has the same answer and changes nothing.",
+            dryRun = true,
             parameters = "IdemKey")
     @Returns(dryRun = "MqttDiscardResult")
     public RestResponse<MqttDiscardResult> discard(
-            @PathParam("account") String account,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<MqttDiscardRequest> body) {
+            @PathParam("account") String account, Body<MqttDiscardRequest> body) {
         MqttDiscardRequest form = body.read();
-        access.require(account, Permission.STREAMS_WRITE);
+        access.require(account);
         Optional<List<Long>> named = named(form.sequences(), form.all());
-        return answer(
-                dryRun,
-                body.bytes(),
-                () -> new MqttDiscardResult(
-                        named.isPresent()
-                                ? letters.discard(account, named.get(), dryRun)
-                                : letters.discardAll(account, dryRun)));
+        return commands.of(() -> discarded(account, named, false))
+                .plan(() -> discarded(account, named, true))
+                .once(body)
+                .ok();
     }
 
-    private <T> RestResponse<T> answer(boolean dryRun, byte[] body, Supplier<T> work) {
-        if (dryRun) {
-            return DryRuns.answer(work.get());
-        }
-        return idempotency.once(body, () -> {
-            T done = work.get();
-            return new Answer<>(200, done, done, null, null);
-        });
+    private MqttDiscardResult discarded(String account, Optional<List<Long>> named, boolean onlyCount) {
+        return new MqttDiscardResult(
+                named.isPresent()
+                        ? letters.discard(account, named.get(), onlyCount)
+                        : letters.discardAll(account, onlyCount));
     }
 
     /** The sequences in ascending order, or empty for all. */

@@ -1,19 +1,20 @@
 package io.penstock.controlplane.streams.mqtt;
 
-import io.penstock.controlplane.clients.command.DryRun;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MqttStorage;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Change;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountAccess;
@@ -35,7 +36,6 @@ import jakarta.ws.rs.PATCH;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.QueryParam;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,15 +53,13 @@ public class MqttResource {
     private final AccountAccess access;
     private final AccountViews accounts;
     private final JetStream jetStream;
-    private final BrokerAudit audit;
-    private final DryRuns dryRuns;
+    private final Commands commands;
 
-    MqttResource(AccountAccess access, AccountViews accounts, JetStream jetStream, BrokerAudit audit, DryRuns dryRuns) {
+    MqttResource(AccountAccess access, AccountViews accounts, JetStream jetStream, Commands commands) {
         this.access = access;
         this.accounts = accounts;
         this.jetStream = jetStream;
-        this.audit = audit;
-        this.dryRuns = dryRuns;
+        this.commands = commands;
     }
 
     @Schema
@@ -165,45 +163,29 @@ public class MqttResource {
     @Requires(Permission.STREAMS_READ)
     @Endpoint(id = "getMqtt", summary = "Read the MQTT figures and queue settings")
     public RestResponse<MqttStatus> get(@PathParam("account") String account) {
-        return Etags.ok(status(new MqttStorage(jetStream, account), requireAccess(account, Permission.STREAMS_READ)));
+        return Etags.ok(status(new MqttStorage(jetStream, account), requireAccess(account)));
     }
 
     @PATCH
     @Path("/accounts/{account}/mqtt")
     @Requires(Permission.STREAMS_WRITE)
     @Consumes({"application/merge-patch+json", "application/json"})
-    @Endpoint(id = "updateMqtt", summary = "Change the MQTT queue's settings")
+    @Endpoint(id = "updateMqtt", summary = "Change the MQTT queue's settings", dryRun = true)
     public RestResponse<MqttStatus> update(
-            @PathParam("account") String account,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<MqttPatch> body) {
+            @PathParam("account") String account, @HeaderParam("If-Match") String ifMatch, Body<MqttPatch> body) {
         MqttPatch patch = body.read();
-        AccountLimits limits = requireAccess(account, Permission.STREAMS_WRITE);
+        AccountLimits limits = requireAccess(account);
         MqttStorage storage = new MqttStorage(jetStream, account);
         JsonNode queue = info(storage, MqttStreams.QUEUE);
         QueueSettings before = QueueSettings.of(queue, limits);
         Etags.check(ifMatch, before.etag());
         QueueSettings after = before.patched(body.object(), patch, QueueSettings.defaults(queue, limits));
-        if (dryRun) {
-            Outcome<QueueSettings> outcome = Outcome.changed(before, after);
-            long excess = queue.at("/state/bytes").asLong() - after.queueMaxBytes();
-            return DryRuns.answer(dryRuns.view(
-                    excess > 0 && after.queueDiscard().equals("old")
-                            ? outcome.affecting(Map.of("bytes", excess))
-                                    .warning("The oldest queued messages are dropped.")
-                            : outcome));
-        }
-        if (!after.equals(before)) {
-            Long maxBytes = body.object().has("queue_max_bytes") ? after.queueMaxBytes() : null;
-            audit.around(
-                    account,
-                    "mqtt.updated",
-                    path(account),
-                    Map.of("patch", body.object()),
-                    () -> storage.configureQueue(maxBytes, after.queueSizeIsDefault(), after.queueDiscard()));
-        }
-        return Etags.ok(status(storage, limits));
+        Long maxBytes = body.object().has("queue_max_bytes") ? after.queueMaxBytes() : null;
+        Change<?> change = after.equals(before)
+                ? commands.action(() -> {})
+                : commands.of(() -> storage.configureQueue(maxBytes, after.queueSizeIsDefault(), after.queueDiscard()))
+                        .audited(account, "mqtt.updated", path(account), Map.of("patch", body.object()));
+        return change.plan(() -> plan(queue, before, after)).answer(_ -> Answer.of(200, status(storage, limits)));
     }
 
     @DELETE
@@ -214,12 +196,10 @@ public class MqttResource {
             summary = "Delete all MQTT sessions, queued and retained messages, dead letters, and the queue's settings",
             description =
                     "This cannot be undone. Devices keep their passwords, and the next connection starts afresh in the home region.",
+            dryRun = true,
             parameters = "IfMatchRequired")
-    public RestResponse<Object> delete(
-            @PathParam("account") String account,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun) {
-        AccountLimits limits = requireAccess(account, Permission.STREAMS_WRITE);
+    public RestResponse<Object> delete(@PathParam("account") String account, @HeaderParam("If-Match") String ifMatch) {
+        AccountLimits limits = requireAccess(account);
         MqttStorage storage = new MqttStorage(jetStream, account);
         MqttStatus status = status(storage, limits);
         Etags.require(ifMatch, status.etag());
@@ -228,22 +208,26 @@ public class MqttResource {
                 status.sessions(),
                 "messages",
                 Long.toString(status.queuedMessages() + status.retainedMessages() + status.deadLetters()));
-        if (dryRun) {
-            return DryRuns.answer(DryRun.action(affected));
-        }
-        audit.around(account, "mqtt.deleted", path(account), affected, () -> {
-            storage.delete();
-            return MissingNode.getInstance();
-        });
-        return RestResponse.noContent();
+        return commands.action(storage::delete)
+                .audited(account, "mqtt.deleted", path(account), affected)
+                .plan(() -> DryRun.action(affected))
+                .noContent();
     }
 
     static String path(String account) {
         return "/v1/accounts/" + account + "/mqtt";
     }
 
-    private AccountLimits requireAccess(String account, Permission permission) {
-        return access.require(account, permission, (_, row) -> accounts.limits(row));
+    private AccountLimits requireAccess(String account) {
+        return access.require(account, (_, row) -> accounts.limits(row));
+    }
+
+    private static Outcome<QueueSettings> plan(JsonNode queue, QueueSettings before, QueueSettings after) {
+        Outcome<QueueSettings> outcome = Outcome.changed(before, after);
+        long excess = queue.at("/state/bytes").asLong() - after.queueMaxBytes();
+        return excess > 0 && after.queueDiscard().equals("old")
+                ? outcome.affecting(Map.of("bytes", excess)).warning("The oldest queued messages are dropped.")
+                : outcome;
     }
 
     private static MqttStatus status(MqttStorage storage, AccountLimits limits) {

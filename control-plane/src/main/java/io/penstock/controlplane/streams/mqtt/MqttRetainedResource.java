@@ -1,6 +1,5 @@
 package io.penstock.controlplane.streams.mqtt;
 
-import io.penstock.controlplane.clients.command.DryRun;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -8,12 +7,12 @@ import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MqttStorage;
 import io.penstock.controlplane.clients.broker.Parallel;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Paging;
@@ -54,15 +53,15 @@ public class MqttRetainedResource {
     private final AccountAccess access;
     private final JetStream jetStream;
     private final StreamSubjects subjects;
-    private final BrokerAudit audit;
+    private final Commands commands;
     private final Paging paging;
 
     MqttRetainedResource(
-            AccountAccess access, JetStream jetStream, StreamSubjects subjects, BrokerAudit audit, Paging paging) {
+            AccountAccess access, JetStream jetStream, StreamSubjects subjects, Commands commands, Paging paging) {
         this.access = access;
         this.jetStream = jetStream;
         this.subjects = subjects;
-        this.audit = audit;
+        this.commands = commands;
         this.paging = paging;
     }
 
@@ -101,7 +100,7 @@ public class MqttRetainedResource {
             @QueryParam("topic") @Doc("A topic filter. Write `+` as `%2B` and `#` as `%23`.") String topic,
             @Context UriInfo uri) {
         Window window = paging.window(uri, MAX_PAGE);
-        access.require(account, Permission.MESSAGES_READ);
+        access.require(account);
         if (topic != null && !topic.isBlank() && ("/" + topic + "/").contains("/ /")) {
             throw ProblemException.invalidQuery("topic", "has a level that is one space; in a URL, write + as %2B");
         }
@@ -124,25 +123,20 @@ public class MqttRetainedResource {
     @Endpoint(
             id = "deleteMqttRetained",
             summary = "Remove a topic's retained message",
-            description = "Subscribers are not told.")
+            description = "Subscribers are not told.",
+            dryRun = true)
     public RestResponse<Object> delete(
             @PathParam("account") String account,
-            @QueryParam("topic") @Doc(value = "Without wildcards.", required = true) String topic,
-            @QueryParam("dry_run") boolean dryRun) {
-        access.require(account, Permission.MESSAGES_WRITE);
+            @QueryParam("topic") @Doc(value = "Without wildcards.", required = true) String topic) {
+        access.require(account);
         String subject = Subjects.toUtf8(parsed(topic == null ? "" : topic, MqttTopics::toSubject));
         MqttRetained message = read(account, subject).orElseThrow(ProblemException::notFound);
-        if (dryRun) {
-            return DryRuns.answer(DryRun.action(Map.of("messages", "1")));
-        }
         ObjectNode purge = JsonNodeFactory.instance.objectNode().put("filter", subject);
-        audit.around(
-                account,
-                "mqtt_retained.deleted",
-                MqttResource.path(account) + "/retained",
-                Map.of("name", message.topic()),
-                () -> jetStream.call(account, "STREAM.PURGE." + MqttStreams.RETAINED, purge));
-        return RestResponse.noContent();
+        String path = MqttResource.path(account) + "/retained";
+        return commands.of(() -> jetStream.call(account, "STREAM.PURGE." + MqttStreams.RETAINED, purge))
+                .audited(account, "mqtt_retained.deleted", path, Map.of("name", message.topic()))
+                .plan(() -> DryRun.action(Map.of("messages", "1")))
+                .noContent();
     }
 
     private Optional<MqttRetained> read(String account, String subject) {

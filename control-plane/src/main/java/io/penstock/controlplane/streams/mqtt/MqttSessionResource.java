@@ -1,18 +1,17 @@
 package io.penstock.controlplane.streams.mqtt;
 
-import io.penstock.controlplane.clients.command.DryRun;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MqttStorage;
 import io.penstock.controlplane.clients.broker.Views;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Paging;
@@ -44,13 +43,13 @@ public class MqttSessionResource {
 
     private final AccountAccess access;
     private final JetStream jetStream;
-    private final BrokerAudit audit;
+    private final Commands commands;
     private final Paging paging;
 
-    MqttSessionResource(AccountAccess access, JetStream jetStream, BrokerAudit audit, Paging paging) {
+    MqttSessionResource(AccountAccess access, JetStream jetStream, Commands commands, Paging paging) {
         this.access = access;
         this.jetStream = jetStream;
-        this.audit = audit;
+        this.commands = commands;
         this.paging = paging;
     }
 
@@ -98,7 +97,7 @@ public class MqttSessionResource {
             @QueryParam("client_id") @Doc("Only this client's session.") String clientId,
             @Context UriInfo uri) {
         Window window = paging.window(uri, MAX_PAGE);
-        access.require(account, Permission.CONSUMERS_READ);
+        access.require(account);
         ObjectNode request = request(clientId).put("limit", window.size());
         if (window.after() != null) {
             request.put("after", window.after());
@@ -115,12 +114,11 @@ public class MqttSessionResource {
     @Endpoint(
             id = "deleteMqttSession",
             summary = "Remove an MQTT session",
-            description = "Its subscriptions and queued messages are removed, and its connection is closed.")
+            description = "Its subscriptions and queued messages are removed, and its connection is closed.",
+            dryRun = true)
     public RestResponse<Object> delete(
-            @PathParam("account") String account,
-            @QueryParam("client_id") @Doc(required = true) String clientId,
-            @QueryParam("dry_run") boolean dryRun) {
-        access.require(account, Permission.CONSUMERS_WRITE);
+            @PathParam("account") String account, @QueryParam("client_id") @Doc(required = true) String clientId) {
+        access.require(account);
         if (clientId == null || clientId.isEmpty()) {
             throw ProblemException.invalidQuery("client_id", "is needed");
         }
@@ -131,16 +129,14 @@ public class MqttSessionResource {
                 .map(MqttSession::of)
                 .findFirst()
                 .orElseThrow(ProblemException::notFound);
-        if (dryRun) {
-            return DryRuns.answer(DryRun.action(Map.of("connections", session.connected() ? 1L : 0L)));
-        }
-        audit.around(
-                account,
-                "mqtt_session.deleted",
-                MqttResource.path(account) + "/sessions",
-                Map.of("name", clientId),
-                () -> storage.askQueue("MQTT_REMOVE", request(clientId)));
-        return RestResponse.noContent();
+        return commands.of(() -> storage.askQueue("MQTT_REMOVE", request(clientId)))
+                .audited(
+                        account,
+                        "mqtt_session.deleted",
+                        MqttResource.path(account) + "/sessions",
+                        Map.of("name", clientId))
+                .plan(() -> DryRun.action(Map.of("connections", session.connected() ? 1L : 0L)))
+                .noContent();
     }
 
     private static ObjectNode request(String clientId) {

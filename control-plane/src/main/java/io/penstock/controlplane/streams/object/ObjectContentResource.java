@@ -94,9 +94,8 @@ public class ObjectContentResource {
             @HeaderParam("Repr-Digest") @Doc("`sha-256=:<base64>:`. Content with another digest gets 422.")
                     String digest,
             InputStream content) {
-        JsonNode config = buckets.find(account, bucket, ObjectForm.OBJECTS, Permission.MESSAGES_WRITE)
-                .info()
-                .path("config");
+        JsonNode config =
+                buckets.find(account, bucket, ObjectForm.OBJECTS).info().path("config");
         if (config.path("sealed").asBoolean() || config.path("mirror").isObject()) {
             throw ProblemException.of(
                     ErrorCode.STATE_CONFLICT, "The bucket is sealed or a mirror, and takes no objects.");
@@ -105,7 +104,7 @@ public class ObjectContentResource {
         RequestBounds.requireUploadSize(size);
         ObjectUploads.Upload upload = new ObjectUploads.Upload(
                 account, bucket, newName(name == null ? item : name), description, expected(digest), size, createOnly);
-        String org = access.require(account, Permission.MESSAGES_WRITE).orgId();
+        String org = access.require(account).orgId();
         return slots.in(Slots.Kind.TRANSFER, org, () -> ObjectItems.view(uploads.store(upload, content)));
     }
 
@@ -128,11 +127,11 @@ public class ObjectContentResource {
                             + "path cannot carry.")
                     String name) {
         String wanted = name == null ? item : name;
-        String org = access.require(account, Permission.MESSAGES_READ).orgId();
+        String org = access.require(account).orgId();
         slots.run(Slots.Kind.TRANSFER, org, () -> {
             ObjectDownload download = open(account, bucket, wanted, true);
             byte[] first = download.nextPiece();
-            access.require(account, Permission.MESSAGES_READ, (scope, row) -> {
+            access.require(account, (scope, row) -> {
                 Map<String, Object> details = Map.of("name", wanted, "size", download.size());
                 audit.success(scope, "object.downloaded", ObjectItems.path(account, bucket, wanted), details);
                 return null;
@@ -142,7 +141,7 @@ public class ObjectContentResource {
     }
 
     private ObjectDownload open(String account, String bucket, String name, boolean followLink) {
-        StreamAccess.Found found = buckets.find(account, bucket, ObjectForm.OBJECTS, Permission.MESSAGES_READ);
+        StreamAccess.Found found = buckets.find(account, bucket, ObjectForm.OBJECTS);
         ObjectItems.Stored object = items.get(account, bucket, name);
         ObjectResource.ObjectLink link = ObjectItems.view(object).link();
         if (link == null) {

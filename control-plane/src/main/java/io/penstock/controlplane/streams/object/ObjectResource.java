@@ -1,10 +1,10 @@
 package io.penstock.controlplane.streams.object;
 
-import io.penstock.controlplane.clients.command.DryRun;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
@@ -44,11 +44,13 @@ public class ObjectResource {
     private final Buckets buckets;
     private final ObjectItems items;
     private final Paging paging;
+    private final Commands commands;
 
-    ObjectResource(Buckets buckets, ObjectItems items, Paging paging) {
+    ObjectResource(Buckets buckets, ObjectItems items, Paging paging, Commands commands) {
         this.buckets = buckets;
         this.items = items;
         this.paging = paging;
+        this.commands = commands;
     }
 
     /** What an object stands for instead of its own content. */
@@ -76,20 +78,19 @@ public class ObjectResource {
     @Returns(schema = "ObjectBucketPage")
     public Paging.Page<ObjectNode> list(
             @PathParam("account") String account, @QueryParam("allow_stale") boolean allowStale, @Context UriInfo uri) {
-        return buckets.list(account, ObjectForm.OBJECTS, Permission.OBJECTS_READ, allowStale, uri);
+        return buckets.list(account, ObjectForm.OBJECTS, allowStale, uri);
     }
 
     @POST
     @Requires(Permission.OBJECTS_WRITE)
     @Consumes("application/json")
-    @Endpoint(id = "createObjectBucket", summary = "Create an object bucket", parameters = "IdemKey")
+    @Endpoint(id = "createObjectBucket", summary = "Create an object bucket", dryRun = true, parameters = "IdemKey")
     @Returns(status = 201, schema = "ObjectBucket")
     public RestResponse<ObjectNode> create(
             @PathParam("account") String account,
-            @QueryParam("dry_run") boolean dryRun,
             @QueryParam("replace_deleted") boolean replaceDeleted,
             @Doc(schema = "ObjectBucketCreate") Body<ObjectNode> body) {
-        return buckets.create(account, ObjectForm.OBJECTS, Permission.OBJECTS_WRITE, dryRun, replaceDeleted, body);
+        return buckets.create(account, ObjectForm.OBJECTS, replaceDeleted, body);
     }
 
     @GET
@@ -98,50 +99,56 @@ public class ObjectResource {
     @Endpoint(id = "getObjectBucket", summary = "Get an object bucket")
     @Returns(schema = "ObjectBucket")
     public RestResponse<ObjectNode> get(@PathParam("account") String account, @PathParam("bucket") String bucket) {
-        return buckets.get(account, bucket, ObjectForm.OBJECTS, Permission.OBJECTS_READ);
+        return buckets.get(account, bucket, ObjectForm.OBJECTS);
     }
 
     @PATCH
     @Requires(Permission.OBJECTS_WRITE)
     @Path("/{bucket}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    @Endpoint(id = "updateObjectBucket", summary = "Change an object bucket", parameters = "IfMatchRequired")
+    @Endpoint(
+            id = "updateObjectBucket",
+            summary = "Change an object bucket",
+            dryRun = true,
+            parameters = "IfMatchRequired")
     @Returns(schema = "ObjectBucket")
     public RestResponse<ObjectNode> update(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
             @Doc(schema = "ObjectBucketPatch") Body<ObjectNode> body) {
-        return buckets.update(account, bucket, ObjectForm.OBJECTS, Permission.OBJECTS_WRITE, ifMatch, dryRun, body);
+        return buckets.update(account, bucket, ObjectForm.OBJECTS, ifMatch, body);
     }
 
     @DELETE
     @Requires(Permission.OBJECTS_WRITE)
     @Path("/{bucket}")
-    @Endpoint(id = "deleteObjectBucket", summary = "Delete an object bucket", parameters = "IfMatchRequired")
+    @Endpoint(
+            id = "deleteObjectBucket",
+            summary = "Delete an object bucket",
+            dryRun = true,
+            parameters = "IfMatchRequired")
     public RestResponse<Object> delete(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
             @QueryParam("permanent") boolean permanent) {
-        return buckets.delete(
-                account, bucket, ObjectForm.OBJECTS, Permission.OBJECTS_WRITE, ifMatch, dryRun, permanent);
+        return buckets.delete(account, bucket, ObjectForm.OBJECTS, ifMatch, permanent);
     }
 
     @POST
     @Requires(Permission.OBJECTS_WRITE)
     @Path("/{bucket}/actions/restore")
     @Consumes("application/json")
-    @Endpoint(id = "restoreObjectBucket", summary = "Restore a deleted object bucket", parameters = "IdemKey")
+    @Endpoint(
+            id = "restoreObjectBucket",
+            summary = "Restore a deleted object bucket",
+            dryRun = true,
+            parameters = "IdemKey")
     @Returns(schema = "ObjectBucket")
     public RestResponse<ObjectNode> restore(
-            @PathParam("account") String account,
-            @PathParam("bucket") String bucket,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<Void> body) {
-        return buckets.restore(account, bucket, ObjectForm.OBJECTS, Permission.OBJECTS_WRITE, dryRun, body);
+            @PathParam("account") String account, @PathParam("bucket") String bucket, Body<Void> body) {
+        return buckets.restore(account, bucket, ObjectForm.OBJECTS, body);
     }
 
     @GET
@@ -151,7 +158,7 @@ public class ObjectResource {
     public Paging.Page<ObjectItem> items(
             @PathParam("account") String account, @PathParam("bucket") String bucket, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        buckets.find(account, bucket, ObjectForm.OBJECTS, Permission.OBJECTS_READ);
+        buckets.find(account, bucket, ObjectForm.OBJECTS);
         StreamSubjects.Page<ObjectItem> page = items.list(account, bucket, window.after(), window.size());
         return paging.page(window, page.rows(), page.next());
     }
@@ -168,14 +175,14 @@ public class ObjectResource {
                     @Doc("Takes the place of the name in the path (send `-` there), for names such as `..` that a "
                             + "path cannot carry.")
                     String name) {
-        buckets.find(account, bucket, ObjectForm.OBJECTS, Permission.OBJECTS_READ);
+        buckets.find(account, bucket, ObjectForm.OBJECTS);
         return ObjectItems.view(items.get(account, bucket, name == null ? item : name));
     }
 
     @DELETE
     @Requires(Permission.OBJECTS_WRITE)
     @Path("/{bucket}/items/{item:.+}")
-    @Endpoint(id = "deleteObject", summary = "Delete an object")
+    @Endpoint(id = "deleteObject", summary = "Delete an object", dryRun = true)
     public RestResponse<Object> deleteItem(
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
@@ -183,16 +190,18 @@ public class ObjectResource {
             @QueryParam("name")
                     @Doc("Takes the place of the name in the path (send `-` there), for names such as `..` that a "
                             + "path cannot carry.")
-                    String name,
-            @QueryParam("dry_run") boolean dryRun) {
-        StreamAccess.Found found = buckets.find(account, bucket, ObjectForm.OBJECTS, Permission.OBJECTS_WRITE);
+                    String name) {
+        StreamAccess.Found found = buckets.find(account, bucket, ObjectForm.OBJECTS);
         String object = name == null ? item : name;
-        if (dryRun) {
-            long size = items.get(account, bucket, object).meta().path("size").asLong();
-            PublishChecks.requireAcceptedBy(found.info(), 0);
-            return DryRuns.answer(DryRun.action(Map.of("bytes", size)));
-        }
-        items.delete(account, bucket, object);
-        return RestResponse.noContent();
+        return commands.action(() -> items.delete(account, bucket, object))
+                .plan(() -> {
+                    long size = items.get(account, bucket, object)
+                            .meta()
+                            .path("size")
+                            .asLong();
+                    PublishChecks.requireAcceptedBy(found.info(), 0);
+                    return DryRun.action(Map.of("bytes", size));
+                })
+                .noContent();
     }
 }

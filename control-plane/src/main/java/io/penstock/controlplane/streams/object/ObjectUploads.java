@@ -9,7 +9,6 @@ import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.platform.task.DueHandler;
 import io.penstock.controlplane.platform.task.DueTasks;
-import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.RequestBounds;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.controlplane.tenants.account.AccountViews;
@@ -93,7 +92,7 @@ class ObjectUploads implements DueHandler {
         check(upload);
         ObjectChunks chunks = new ObjectChunks(upload.account(), upload.bucket(), NUID.nextGlobal());
         String task = ref(chunks, upload.name());
-        long payloadLimit = access.require(upload.account(), Permission.MESSAGES_WRITE, (scope, row) -> {
+        long payloadLimit = access.require(upload.account(), (scope, row) -> {
             tasks.add(scope, KIND, task, upload.account(), clock.instant().plus(CLEAN_AFTER));
             return accounts.limits(row).payloadBytes();
         });
@@ -218,7 +217,7 @@ class ObjectUploads implements DueHandler {
 
     private void remove(ObjectChunks replaced, String name) {
         if (!purgeNow(replaced)) {
-            access.require(replaced.account(), Permission.MESSAGES_WRITE, (scope, row) -> {
+            access.require(replaced.account(), (scope, row) -> {
                 tasks.add(scope, KIND, ref(replaced, name), replaced.account(), clock.instant());
                 return null;
             });

@@ -1,9 +1,8 @@
 package io.penstock.controlplane.streams.schedule;
 
-import io.penstock.controlplane.clients.command.DryRun;
-import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
@@ -12,7 +11,6 @@ import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.Messages;
@@ -53,7 +51,7 @@ public class ScheduleResource {
     private final Paging paging;
     private final PublishChecks checks;
     private final Clock clock;
-    private final Idempotency idempotency;
+    private final Commands commands;
 
     ScheduleResource(
             StreamAccess access,
@@ -61,13 +59,13 @@ public class ScheduleResource {
             Paging paging,
             PublishChecks checks,
             Clock clock,
-            Idempotency idempotency) {
+            Commands commands) {
         this.access = access;
         this.schedules = schedules;
         this.paging = paging;
         this.checks = checks;
         this.clock = clock;
-        this.idempotency = idempotency;
+        this.commands = commands;
     }
 
     /** A stored schedule. */
@@ -143,8 +141,7 @@ public class ScheduleResource {
             @QueryParam("filter") @Doc("Only these subjects; wildcards allowed.") String filter,
             @Context UriInfo uri) {
         Window window = paging.window(uri, MAX_PAGE);
-        StreamSubjects.Page<Schedule> page =
-                schedules.list(find(account, stream, Permission.MESSAGES_READ), Publishing.filter(filter), window);
+        StreamSubjects.Page<Schedule> page = schedules.list(find(account, stream), Publishing.filter(filter), window);
         return paging.page(window, page.rows(), page.next());
     }
 
@@ -155,27 +152,24 @@ public class ScheduleResource {
             id = "createSchedule",
             summary = "Schedule messages",
             description = "The stream needs `allow_msg_schedules`. A dry run does not check `pattern` and `time_zone`.",
+            dryRun = true,
             parameters = "IdemKey")
     @Returns(status = 201, headers = "Location")
     public RestResponse<Schedule> create(
-            @PathParam("account") String account,
-            @PathParam("stream") String stream,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<ScheduleCreate> body) {
+            @PathParam("account") String account, @PathParam("stream") String stream, Body<ScheduleCreate> body) {
         ScheduleCreate form = body.read();
-        StreamAccess.Found found = find(account, stream, Permission.MESSAGES_WRITE);
+        StreamAccess.Found found = find(account, stream);
         ScheduleForm.Draft draft = ScheduleForm.draft(found, form);
         boolean replace = Boolean.TRUE.equals(form.replace());
-        if (dryRun) {
-            long replaced = schedules.toReplace(found, form.subject(), replace);
-            ScheduleForm.requireAccepted(found, draft, clock.instant());
-            checks.requireAccepted(account, draft.subject(), draft.payload().length);
-            return DryRuns.answer(DryRun.action(Map.of("messages", replaced == 0 ? "0" : "1")));
-        }
-        return idempotency.onceResuming(
-                body.bytes(),
-                earlier -> Answer.created(
-                        schedules.create(found, draft, replace, earlier), null, Schedules.path(found, form.subject())));
+        return commands.resumable(earlier -> schedules.create(found, draft, replace, earlier))
+                .plan(() -> {
+                    long replaced = schedules.toReplace(found, form.subject(), replace);
+                    ScheduleForm.requireAccepted(found, draft, clock.instant());
+                    checks.requireAccepted(account, draft.subject(), draft.payload().length);
+                    return DryRun.action(Map.of("messages", replaced == 0 ? "0" : "1"));
+                })
+                .once(body)
+                .created(_ -> Schedules.path(found, form.subject()));
     }
 
     @GET
@@ -186,30 +180,29 @@ public class ScheduleResource {
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("subject") String subject) {
-        return schedules.get(find(account, stream, Permission.MESSAGES_READ), Publishing.inPath(subject));
+        return schedules.get(find(account, stream), Publishing.inPath(subject));
     }
 
     @DELETE
     @Requires(Permission.MESSAGES_WRITE)
     @Path("/{subject:.+}")
-    @Endpoint(id = "cancelSchedule", summary = "Cancel a schedule")
+    @Endpoint(id = "cancelSchedule", summary = "Cancel a schedule", dryRun = true)
     public RestResponse<Object> cancel(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
-            @PathParam("subject") String subject,
-            @QueryParam("dry_run") boolean dryRun) {
-        StreamAccess.Found found = find(account, stream, Permission.MESSAGES_WRITE);
+            @PathParam("subject") String subject) {
+        StreamAccess.Found found = find(account, stream);
         Messages.Message schedule = schedules.stored(found, Publishing.inPath(subject));
-        if (dryRun) {
-            StreamForms.requireAllowed(found.info(), "deny_purge");
-            return DryRuns.answer(DryRun.action(Map.of("messages", "1")));
-        }
-        schedules.cancel(found, schedule);
-        return RestResponse.noContent();
+        return commands.action(() -> schedules.cancel(found, schedule))
+                .plan(() -> {
+                    StreamForms.requireAllowed(found.info(), "deny_purge");
+                    return DryRun.action(Map.of("messages", "1"));
+                })
+                .noContent();
     }
 
-    private StreamAccess.Found find(String account, String stream, Permission permission) {
-        StreamAccess.Found found = access.find(account, stream, permission);
+    private StreamAccess.Found find(String account, String stream) {
+        StreamAccess.Found found = access.find(account, stream);
         Publishing.requireSwitch(found, "allow_msg_schedules");
         return found;
     }

@@ -1,6 +1,6 @@
 package io.penstock.controlplane.streams.schema;
 
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Tag;
@@ -20,7 +20,6 @@ import jakarta.ws.rs.PUT;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.QueryParam;
 import java.util.List;
 import org.jboss.resteasy.reactive.RestResponse;
 
@@ -32,10 +31,12 @@ import org.jboss.resteasy.reactive.RestResponse;
 public class BindingResource {
     private final Bindings bindings;
     private final BindingTrials trials;
+    private final Commands commands;
 
-    BindingResource(Bindings bindings, BindingTrials trials) {
+    BindingResource(Bindings bindings, BindingTrials trials, Commands commands) {
         this.bindings = bindings;
         this.trials = trials;
+        this.commands = commands;
     }
 
     @GET
@@ -52,18 +53,18 @@ public class BindingResource {
             id = "putSchemaBindings",
             summary = "Replace a stream's schema bindings",
             description = "Waits up to 5 s for the stream; see `state`. A dry run checks the last 100 stored messages,"
-                    + " and also needs `messages:read`.")
+                    + " and also needs `messages:read`.",
+            dryRun = true)
     @Returns(dryRun = "SchemaBindingsTrial")
     public RestResponse<SchemaBindings> put(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
             Body<SchemaBindingsInput> body) {
         String name = StreamAccess.checked(stream);
         List<Binding> given = BindingForms.read(body.read().bindings());
-        return dryRun
-                ? DryRuns.answer(trials.run(account, name, given, ifMatch))
-                : Etags.ok(bindings.put(account, name, given, ifMatch));
+        return commands.of(() -> bindings.put(account, name, given, ifMatch))
+                .plan(() -> trials.run(account, name, given, ifMatch))
+                .ok();
     }
 }

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.streams.schema.BindingBodies.SchemaBindings;
 import io.penstock.controlplane.streams.stream.StreamAccess;
@@ -58,48 +57,42 @@ class Bindings {
     }
 
     SchemaBindings get(String account, String stream) {
-        Scope caller = access.require(account, Permission.STREAMS_READ);
+        Scope caller = access.require(account);
         Optional<SeenStream> seen;
         try {
             seen = streams.living(caller.orgId(), account, stream)
                     .map(found -> new SeenStream(found.info(), status(account, stream)));
         } catch (ProblemException unanswered) {
             return view(
-                    stream,
-                    Optional.of(row(account, stream, Permission.STREAMS_READ).orElseThrow(() -> unanswered)),
-                    MissingNode.getInstance());
+                    stream, Optional.of(row(account, stream).orElseThrow(() -> unanswered)), MissingNode.getInstance());
         }
         if (seen.isPresent()) {
             queue.settle(caller.orgId(), account, List.of(seen.get()));
             return view(stream, rowFor(account, seen.get()), seen.get().status());
         }
         queue.settle(caller.orgId(), account, stream);
-        BindingEntity left = row(account, stream, Permission.STREAMS_READ)
-                .filter(row -> !row.names.isEmpty())
-                .orElseThrow(ProblemException::notFound);
+        BindingEntity left =
+                row(account, stream).filter(row -> !row.names.isEmpty()).orElseThrow(ProblemException::notFound);
         return view(stream, Optional.of(left), MissingNode.getInstance());
     }
 
     SchemaBindings put(String account, String stream, List<Binding> bindings, String ifMatch) {
-        Scope caller = access.require(account, Permission.STREAMS_WRITE);
+        Scope caller = access.require(account);
         // Bindings can be removed while their stream is gone or down, which frees their schemas.
         if (!bindings.isEmpty()
-                || row(account, stream, Permission.STREAMS_WRITE)
-                        .filter(row -> row.origin == null)
-                        .isEmpty()) {
+                || row(account, stream).filter(row -> row.origin == null).isEmpty()) {
             target(account, stream, bindings);
         }
         work.untilCommitted(caller, () -> {
             long revision = check(account, stream, bindings, ifMatch).revision();
             return access.require(
                     account,
-                    Permission.STREAMS_WRITE,
                     (scope, _) -> counters.lock(account) == revision
                             ? Optional.of(commit(scope, account, stream, bindings))
                             : Optional.empty());
         });
         queue.settle(caller.orgId(), account, stream);
-        Optional<BindingEntity> saved = row(account, stream, Permission.STREAMS_WRITE);
+        Optional<BindingEntity> saved = row(account, stream);
         if (saved.filter(row -> row.state == BindingState.SYNCED).isEmpty()) {
             return view(stream, saved, MissingNode.getInstance());
         }
@@ -109,11 +102,10 @@ class Bindings {
 
     /** Finds the stream, and refuses bindings that it cannot have. */
     SeenStream target(String account, String stream, List<Binding> bindings) {
-        SeenStream seen = new SeenStream(
-                streams.find(account, stream, Permission.STREAMS_WRITE).info());
+        SeenStream seen = new SeenStream(streams.find(account, stream).info());
         if (seen.origin() != null
                 && (!bindings.isEmpty()
-                        || row(account, seen.origin(), Permission.STREAMS_WRITE)
+                        || row(account, seen.origin())
                                 .filter(row -> !row.names.isEmpty())
                                 .isPresent())) {
             throw ProblemException.invalid(
@@ -127,7 +119,7 @@ class Bindings {
 
     /** Checks bindings against the registry. The caller has a turn of {@link SchemaWork}. */
     Checked check(String account, String stream, List<Binding> bindings, String ifMatch) {
-        Bundles.Parts parts = access.require(account, Permission.STREAMS_WRITE, (_, _) -> {
+        Bundles.Parts parts = access.require(account, (_, _) -> {
             Bundles.Parts loaded = bundles.load(account, bindings, Bundles.Change.NONE);
             List<Binding> before = rows.bindings(account, stream);
             Etags.check(ifMatch, etag(before));
@@ -184,7 +176,7 @@ class Bindings {
 
     /** A row that was synced with an earlier stream of this name is shown as pending. */
     private Optional<BindingEntity> rowFor(String account, SeenStream stream) {
-        Optional<BindingEntity> detached = row(account, stream.name(), Permission.STREAMS_READ);
+        Optional<BindingEntity> detached = row(account, stream.name());
         detached.filter(row ->
                         row.state == BindingState.SYNCED && !stream.created().equals(row.streamCreated))
                 .ifPresent(
@@ -192,8 +184,8 @@ class Bindings {
         return detached;
     }
 
-    private Optional<BindingEntity> row(String account, String stream, Permission permission) {
-        return access.require(account, permission, (_, _) -> rows.of(account, stream));
+    private Optional<BindingEntity> row(String account, String stream) {
+        return access.require(account, (_, _) -> rows.of(account, stream));
     }
 
     private static SchemaBindings view(String stream, Optional<BindingEntity> row, JsonNode status) {

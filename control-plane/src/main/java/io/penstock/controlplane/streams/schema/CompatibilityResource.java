@@ -74,7 +74,6 @@ public class CompatibilityResource {
         int number = RegistryInput.version(version);
         List<Row> one = access.require(
                 account,
-                Permission.SCHEMAS_READ,
                 (_, _) -> number == RegistryInput.LATEST
                         ? versions.find(account, name, number, false).stream().toList()
                         : List.of(versions.require(account, name, number, false)));

@@ -1,7 +1,6 @@
 package io.penstock.controlplane.streams.schema;
 
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.streams.schema.SchemaVersions.Row;
 import io.penstock.controlplane.tenants.account.AccountAccess;
@@ -80,9 +79,9 @@ class Deletions {
     }
 
     private List<Integer> delete(String account, String name, boolean permanent, Supplier<List<Row>> chosen) {
-        Scope caller = access.require(account, Permission.SCHEMAS_WRITE);
+        Scope caller = access.require(account);
         List<Integer> deleted = work.untilCommitted(caller, () -> {
-            Plan plan = access.require(account, Permission.SCHEMAS_WRITE, (_, _) -> {
+            Plan plan = access.require(account, (_, _) -> {
                 Plan made = new Plan(counters.lock(account), chosen.get());
                 settings.effective(account, name).requireWritable();
                 requireUnreferenced(account, made.rows(), permanent);
@@ -96,7 +95,6 @@ class Deletions {
             }
             return access.require(
                     account,
-                    Permission.SCHEMAS_WRITE,
                     (scope, _) -> counters.lock(account) == plan.revision()
                             ? Optional.of(commit(scope, account, name, plan.rows(), permanent))
                             : Optional.empty());

@@ -1,7 +1,6 @@
 package io.penstock.controlplane.streams.schema;
 
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.RegistryPaths;
@@ -106,7 +105,6 @@ class Registrations {
                 new Bundles.Change(List.of(planned), schemas, List.of()));
         return access.require(
                 candidate.account(),
-                Permission.SCHEMAS_WRITE,
                 (scope, _) ->
                         counters.lock(candidate.account()) == candidate.basis().revision()
                                 ? Optional.of(commit(scope, candidate, id, version))

@@ -115,7 +115,7 @@ class SettingChanges {
 
     /** Derives new own settings from the own and the effective ones. Returns those that were effective before. */
     private Settings change(String account, String name, BiFunction<Settings, Settings, Settings> edit) {
-        return access.require(account, Permission.SCHEMAS_WRITE, (scope, _) -> {
+        return access.require(account, (scope, _) -> {
             counters.advance(scope, account);
             Settings before = rows.effective(account, name);
             Settings own = edit.apply(rows.own(account, name), before);

@@ -98,7 +98,7 @@ public class SubjectResource {
             Body<RegistrySchemaInput> body) {
         String name = RegistryInput.name(subject);
         RegistrySchemaInput input = body.read();
-        Scope caller = access.require(account, Permission.SCHEMAS_READ, (scope, _) -> {
+        Scope caller = access.require(account, (scope, _) -> {
             versions.require(account, name, RegistryInput.LATEST, deleted);
             return scope;
         });
@@ -158,7 +158,7 @@ public class SubjectResource {
             @PathParam("subject") @Doc("A schema name.") String subject,
             @QueryParam("format") @Doc(RegistryBodies.FORMAT) String format,
             Body<RegistrySchemaInput> body) {
-        Scope caller = access.require(account, Permission.SCHEMAS_WRITE);
+        Scope caller = access.require(account);
         Row row = registrations.register(caller, account, RegistryInput.name(subject), body.read());
         queue.requireDelivered(caller.orgId(), account, row);
         return views.version(account, row, format);
@@ -174,7 +174,7 @@ public class SubjectResource {
             @PathParam("version") String version,
             @QueryParam("deleted") @Doc("Includes deleted versions.") boolean deleted,
             @QueryParam("format") @Doc(RegistryBodies.FORMAT) String format) {
-        Scope caller = access.require(account, Permission.SCHEMAS_READ);
+        Scope caller = access.require(account);
         Row row = views.read(account, () -> row(account, subject, version, deleted));
         if (RegistryInput.version(version) == RegistryInput.LATEST) {
             // Serializers publish with the latest version, but readers must get it while a stream is down.

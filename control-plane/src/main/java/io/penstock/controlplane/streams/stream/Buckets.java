@@ -1,6 +1,5 @@
 package io.penstock.controlplane.streams.stream;
 
-import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -8,11 +7,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.StreamPlace;
 import io.penstock.controlplane.clients.broker.Views;
+import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRun;
-import io.penstock.controlplane.clients.command.DryRuns;
-import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Listing;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
@@ -37,7 +34,7 @@ public class Buckets {
     private final Removals removals;
     private final ObjectMapper json;
     private final Paging paging;
-    private final Idempotency idempotency;
+    private final Commands commands;
 
     Buckets(
             StreamAccess access,
@@ -45,13 +42,13 @@ public class Buckets {
             Removals removals,
             ObjectMapper json,
             Paging paging,
-            Idempotency idempotency) {
+            Commands commands) {
         this.access = access;
         this.streams = streams;
         this.removals = removals;
         this.json = json;
         this.paging = paging;
-        this.idempotency = idempotency;
+        this.commands = commands;
     }
 
     /** How a bucket of a kind is written as a stream and shown again. Pure. */
@@ -73,9 +70,8 @@ public class Buckets {
         void describe(JsonNode info, ObjectNode shown);
     }
 
-    public Paging.Page<ObjectNode> list(
-            String account, Form form, Permission permission, boolean allowStale, UriInfo uri) {
-        StreamAccess.Listed listed = access.listed(account, null, form.kind(), permission, allowStale);
+    public Paging.Page<ObjectNode> list(String account, Form form, boolean allowStale, UriInfo uri) {
+        StreamAccess.Listed listed = access.listed(account, null, form.kind(), allowStale);
         return Listing.page(
                         paging,
                         uri,
@@ -83,13 +79,7 @@ public class Buckets {
                 .without(listed.missingRegions());
     }
 
-    public RestResponse<ObjectNode> create(
-            String account,
-            Form form,
-            Permission permission,
-            boolean dryRun,
-            boolean replaceDeleted,
-            Body<ObjectNode> body) {
+    public RestResponse<ObjectNode> create(String account, Form form, boolean replaceDeleted, Body<ObjectNode> body) {
         ObjectNode given = body.object();
         Boolean protection = StreamForms.takeProtection(given);
         ObjectNode settings = ConfigCodec.merge(NODES.objectNode(), form.codec().toBroker(given));
@@ -98,103 +88,62 @@ public class Buckets {
             throw ProblemException.invalidField(
                     ErrorCode.VALIDATION_FAILED, "name", "pattern", "1 to 251 letters, digits, _ and -");
         }
-        StreamAccess.Ground ground = access.ground(account, form.kind().stream(name), permission);
-        Streams.Wish wish = new Streams.Wish(
+        StreamAccess.CreationContext context = access.creationContext(account, form.kind().stream(name));
+        Streams.NewStream wanted = new Streams.NewStream(
                 form.kind(),
-                StreamForms.withDefaults(form.stream(name, settings), ground.replicas()),
-                protection == null ? ground.protects() : protection,
+                StreamForms.withDefaults(form.stream(name, settings), context.replicas()),
+                protection == null ? context.protects() : protection,
                 replaceDeleted);
-        if (dryRun) {
-            return DryRuns.answer(changed(NODES.objectNode(), view(form, streams.tryCreate(account, ground, wish))));
-        }
-        return idempotency.onceResuming(body.bytes(), earlier -> {
-            ObjectNode made = view(form, streams.create(account, ground, wish.after(earlier)));
-            return Answer.created(
-                    made, made.path("etag").asText(), form.kind().path(account, wish.name()));
-        });
+        return commands.resumable(earlier -> view(form, streams.create(account, context, wanted.after(earlier))))
+                .plan(() -> changed(NODES.objectNode(), view(form, streams.tryCreate(account, context, wanted))))
+                .once(body)
+                .created(_ -> form.kind().path(account, wanted.name()));
     }
 
-    public RestResponse<ObjectNode> get(String account, String bucket, Form form, Permission permission) {
-        return answer(show(account, bucket, form, permission));
+    public RestResponse<ObjectNode> get(String account, String bucket, Form form) {
+        return answer(show(account, bucket, form));
     }
 
-    public ObjectNode show(String account, String bucket, Form form, Permission permission) {
-        return view(form, find(account, bucket, form, permission));
+    public ObjectNode show(String account, String bucket, Form form) {
+        return view(form, find(account, bucket, form));
     }
 
     public RestResponse<ObjectNode> update(
-            String account,
-            String bucket,
-            Form form,
-            Permission permission,
-            String ifMatch,
-            boolean dryRun,
-            Body<ObjectNode> body) {
+            String account, String bucket, Form form, String ifMatch, Body<ObjectNode> body) {
         ObjectNode given = body.object();
         Boolean protection = StreamForms.takeProtection(given);
         refuseName(given);
         ObjectNode settings = form.codec().toBroker(given);
-        StreamAccess.Found current = find(account, bucket, form, permission);
+        StreamAccess.Found current = find(account, bucket, form);
         ObjectNode before = view(form, current);
         Etags.require(ifMatch, before.path("etag").asText());
         ObjectNode patch = form.patch(current.info().path("config"), settings);
-        ObjectNode config = streams.edited(current, patch, protection, permission);
-        if (dryRun) {
-            StreamAccess.Found after = streams.tryUpdate(current, config);
-            ObjectNode out = json.valueToTree(changed(before, view(form, after)));
-            out.set("impact", removals.impact(current, after.info().path("config")));
-            return DryRuns.answer(out);
-        }
-        return answer(view(form, streams.update(current, form.kind(), config)));
+        ObjectNode config = streams.edited(current, patch, protection);
+        return commands.of(() -> view(form, streams.update(current, form.kind(), config)))
+                .plan(() -> {
+                    StreamAccess.Found after = streams.tryUpdate(current, config);
+                    ObjectNode out = json.valueToTree(changed(before, view(form, after)));
+                    return out.set(
+                            "impact", removals.impact(current, after.info().path("config")));
+                })
+                .ok();
     }
 
-    public RestResponse<Object> delete(
-            String account,
-            String bucket,
-            Form form,
-            Permission permission,
-            String ifMatch,
-            boolean dryRun,
-            boolean permanent) {
-        StreamAccess.Found current;
-        try {
-            current = find(account, bucket, form, permission);
-        } catch (ProblemException gone) {
-            if (!permanent || gone.code() != ErrorCode.DELETED_RECOVERABLE) {
-                throw gone;
-            }
-            StreamRecord deleted = access.deleted(account, form.kind().stream(bucket), permission);
-            if (dryRun) {
-                return DryRuns.answer(DryRun.action(affected(streams.remains(deleted))));
-            }
-            streams.purge(deleted);
-            return RestResponse.noContent();
-        }
-        Etags.require(ifMatch, current.etag());
-        if (dryRun) {
-            Instant until = streams.restorableUntil(current, permanent);
-            return DryRuns.answer(new DryRun(true, NODES.arrayNode(), affected(current.info()), List.of(), until));
-        }
-        streams.delete(current, form.kind(), permanent);
-        return RestResponse.noContent();
+    public RestResponse<Object> delete(String account, String bucket, Form form, String ifMatch, boolean permanent) {
+        StreamKind kind = form.kind();
+        return streams.deletion(account, kind.stream(bucket), null, kind, ifMatch, permanent, Buckets::deletionImpact)
+                .noContent();
     }
 
-    public RestResponse<ObjectNode> restore(
-            String account, String bucket, Form form, Permission permission, boolean dryRun, Body<Void> body) {
+    public RestResponse<ObjectNode> restore(String account, String bucket, Form form, Body<Void> body) {
         body.requireEmpty();
-        String stream = form.kind().stream(bucket);
-        if (dryRun) {
-            streams.tryRestore(access.deleted(account, stream, permission));
-            return DryRuns.answer(DryRun.action(Map.of()));
-        }
-        return idempotency.onceResuming(body.bytes(), earlier -> {
-            ObjectNode back = view(form, streams.restoreAgain(account, stream, permission, earlier));
-            return new Answer<>(200, back, back, back.path("etag").asText(), null);
-        });
+        return streams.restoration(account, form.kind().stream(bucket), found -> view(form, found))
+                .once(body)
+                .ok();
     }
 
-    public StreamAccess.Found find(String account, String bucket, Form form, Permission permission) {
-        return access.find(account, form.kind().stream(bucket), permission);
+    public StreamAccess.Found find(String account, String bucket, Form form) {
+        return access.find(account, form.kind().stream(bucket));
     }
 
     private static void refuseName(ObjectNode patch) {
@@ -221,11 +170,12 @@ public class Buckets {
         return out;
     }
 
-    private static Map<String, Object> affected(JsonNode info) {
-        return Map.of(
+    private static DryRun deletionImpact(JsonNode info, Instant restorableUntil) {
+        Map<String, Object> affected = Map.of(
                 "messages", info.at("/state/messages").asText("0"),
                 "bytes", info.at("/state/bytes").asLong(),
                 "consumers", info.at("/state/consumer_count").asLong());
+        return new DryRun(true, NODES.arrayNode(), affected, List.of(), restorableUntil);
     }
 
     private static DryRun changed(ObjectNode before, ObjectNode after) {

@@ -56,7 +56,6 @@ public class DeletedStreamResource {
         Window window = paging.window(uri);
         List<StreamRecord> rows = access.require(
                 account,
-                Permission.STREAMS_READ,
                 (scope, row) ->
                         records.deleted(account, window.after() == null ? "" : window.after(), window.size() + 1));
         return paging.page(window, rows, StreamRecord::name, DeletedStreamResource::view);

@@ -1,15 +1,14 @@
 package io.penstock.controlplane.streams.stream;
 
-import io.penstock.controlplane.clients.command.DryRun;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.RawMessage;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.support.problem.ProblemException;
@@ -32,13 +31,13 @@ import org.jboss.resteasy.reactive.RestResponse;
 public class MessageResource {
     private final StreamAccess access;
     private final JetStream jetStream;
-    private final BrokerAudit audit;
+    private final Commands commands;
     private final Decoder.Factory decoders;
 
-    MessageResource(StreamAccess access, JetStream jetStream, BrokerAudit audit, Decoder.Factory decoders) {
+    MessageResource(StreamAccess access, JetStream jetStream, Commands commands, Decoder.Factory decoders) {
         this.access = access;
         this.jetStream = jetStream;
-        this.audit = audit;
+        this.commands = commands;
         this.decoders = decoders;
     }
 
@@ -53,7 +52,7 @@ public class MessageResource {
     public Messages.Message get(
             @PathParam("account") String account, @PathParam("stream") String stream, @PathParam("seq") String seq) {
         long number = sequence(seq);
-        access.require(account, stream, Permission.MESSAGES_READ);
+        access.require(account, stream);
         ObjectNode query = JsonNodeFactory.instance.objectNode().put("seq", number);
         return jetStream
                 .message(account, stream, query)
@@ -65,32 +64,32 @@ public class MessageResource {
     @DELETE
     @Requires(Permission.STREAMS_WRITE)
     @Path("/{seq}")
-    @Endpoint(id = "deleteMessage", summary = "Delete one message")
+    @Endpoint(id = "deleteMessage", summary = "Delete one message", dryRun = true)
     public RestResponse<Object> delete(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @PathParam("seq") String seq,
-            @QueryParam("erase") @Doc(value = "Overwrite the bytes on disk.", byDefault = "false") boolean erase,
-            @QueryParam("dry_run") boolean dryRun) {
+            @QueryParam("erase") @Doc(value = "Overwrite the bytes on disk.", byDefault = "false") boolean erase) {
         long number = sequence(seq);
-        access.require(account, stream, Permission.STREAMS_WRITE);
-        if (dryRun) {
-            StreamForms.requireAllowed(jetStream.stream(account, stream), "deny_delete");
-            ObjectNode wanted = JsonNodeFactory.instance.objectNode().put("seq", number);
-            if (jetStream.message(account, stream, wanted).isEmpty()) {
-                throw ProblemException.notFound();
-            }
-            return DryRuns.answer(DryRun.action(Map.of("messages", "1")));
-        }
-        ObjectNode body =
-                JsonNodeFactory.instance.objectNode().put("seq", number).put("no_erase", !erase);
-        audit.around(
-                account,
-                "message.deleted",
-                StreamKind.STREAM.path(account, stream) + "/messages/" + seq,
-                Map.of("erase", erase),
-                () -> jetStream.call(account, "STREAM.MSG.DELETE." + stream, body));
-        return RestResponse.noContent();
+        access.require(account, stream);
+        ObjectNode wanted = JsonNodeFactory.instance.objectNode().put("seq", number);
+        return commands.of(() -> jetStream.call(
+                        account,
+                        "STREAM.MSG.DELETE." + stream,
+                        wanted.deepCopy().put("no_erase", !erase)))
+                .audited(
+                        account,
+                        "message.deleted",
+                        StreamKind.STREAM.path(account, stream) + "/messages/" + seq,
+                        Map.of("erase", erase))
+                .plan(() -> {
+                    StreamForms.requireAllowed(jetStream.stream(account, stream), "deny_delete");
+                    if (jetStream.message(account, stream, wanted).isEmpty()) {
+                        throw ProblemException.notFound();
+                    }
+                    return DryRun.action(Map.of("messages", "1"));
+                })
+                .noContent();
     }
 
     /** The query parameter `max_payload`. */

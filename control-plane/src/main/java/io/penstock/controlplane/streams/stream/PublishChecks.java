@@ -2,12 +2,13 @@ package io.penstock.controlplane.streams.stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.JetStream;
-import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.controlplane.tenants.account.AccountViews;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.util.Map;
 
 /** The broker has no dry run of a publish. These checks give the refusals that follow from the account's and the stream's settings. */
 @ApplicationScoped
@@ -24,12 +25,15 @@ public class PublishChecks {
         this.jetStream = jetStream;
     }
 
+    /** The dry run of writing one key or counter. */
+    public static DryRun planEntry(StreamAccess.Found stream, long bytes) {
+        requireAcceptedBy(stream.info(), bytes);
+        return DryRun.action(Map.of("entries", 1L));
+    }
+
     /** Checks a message against the account, and against the stream that would acknowledge it. */
     public void requireAccepted(String account, String subject, long bytes) {
-        long limit = access.require(
-                account,
-                Permission.MESSAGES_WRITE,
-                (_, row) -> accounts.limits(row).payloadBytes());
+        long limit = access.require(account, (_, row) -> accounts.limits(row).payloadBytes());
         if (limit >= 0 && bytes > limit) {
             throw refusal("the payload has " + bytes + " bytes, and the account's payload_bytes is " + limit);
         }

@@ -1,6 +1,5 @@
 package io.penstock.controlplane.streams.stream;
 
-import io.penstock.controlplane.platform.web.RequestInfo;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
@@ -13,6 +12,7 @@ import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Names;
+import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.controlplane.tenants.account.AccountRegions;
@@ -89,7 +89,8 @@ public class StreamAccess {
      * What is known before a stream is made: the record under its name, whether new ones are protected, how many
      * replicas they get when nobody says, and the account's regions with its home first.
      */
-    record Ground(Optional<StreamRecord> record, boolean protects, ReplicaRule replicas, List<Region> regions) {}
+    record CreationContext(
+            Optional<StreamRecord> record, boolean protects, ReplicaRule replicas, List<Region> regions) {}
 
     /** Streams, and the regions that could not be asked for theirs. */
     record Listed(List<Found> found, List<String> missingRegions) {}
@@ -113,7 +114,11 @@ public class StreamAccess {
     }
 
     /** @param region which region's stream of this name is meant; may be null unless two regions have one and it is to change */
-    Found find(String account, String stream, String region, Permission permission) {
+    Found findIn(String account, String stream, String region) {
+        return find(account, stream, region, request.permission());
+    }
+
+    private Found find(String account, String stream, String region, Permission permission) {
         Found found = ask(account, stream, permission, api(account, region, permission)::stream);
         List<String> others = StreamPlace.namesakes(found.info());
         if (region == null && permission.changes() && !others.isEmpty()) {
@@ -147,15 +152,14 @@ public class StreamAccess {
     }
 
     /** Refuses the body's field {@code region} unless the account is open there. */
-    public void requireOpen(String account, String region, Permission permission) {
-        Region _ =
-                Placing.among(access.require(account, permission, (scope, row) -> regions.open(row)), region, "region");
+    public void requireOpen(String account, String region) {
+        Region _ = Placing.among(access.require(account, (scope, row) -> regions.open(row)), region, "region");
     }
 
     /** As {@link #find}, also when the stream has no quorum: its page then shows which replicas are missing. */
     Found show(String account, String stream, String region) {
-        return ask(
-                account, stream, Permission.STREAMS_READ, api(account, region, Permission.STREAMS_READ)::streamAsKnown);
+        Permission permission = request.permission();
+        return ask(account, stream, permission, api(account, region, permission)::streamAsKnown);
     }
 
     private Found ask(String account, String stream, Permission permission, BiFunction<String, String, JsonNode> call) {
@@ -170,6 +174,11 @@ public class StreamAccess {
     }
 
     /** As {@link #find}, for what needs nothing of the stream but that it is there; asks the broker only where it may be deleted. */
+    public void require(String account, String stream) {
+        require(account, stream, request.permission());
+    }
+
+    /** Checks a permission other than the operation's. */
     public void require(String account, String stream, Permission permission) {
         String name = checked(stream);
         Optional<StreamRecord> record =
@@ -182,19 +191,22 @@ public class StreamAccess {
     }
 
     /** The record of a deleted stream and what the broker says; 404 when there is none, 409 when the stream lives. */
-    StreamRecord deleted(String account, String stream, Permission permission) {
+    StreamRecord deleted(String account, String stream) {
         String name = checked(stream);
-        Optional<StreamRecord> record =
-                access.require(account, permission, (scope, row) -> records.find(account, name));
+        Optional<StreamRecord> record = access.require(account, (scope, row) -> records.find(account, name));
         JsonNode info = jetStream.stream(account, name);
         return record.filter(one -> one.deleted(info))
                 .orElseThrow(() -> ProblemException.of(ErrorCode.STATE_CONFLICT, "It is not deleted."));
     }
 
-    Ground ground(String account, String name, Permission permission) {
+    CreationContext creationContext(String account, String name) {
+        return creationContext(account, name, request.permission());
+    }
+
+    CreationContext creationContext(String account, String name, Permission permission) {
         return access.require(account, permission, (scope, row) -> {
             ProjectEntity project = projects.findById(row.projectId);
-            return new Ground(
+            return new CreationContext(
                     records.find(account, name),
                     project.isProduction(),
                     new ReplicaRule(replicas.of(project), project.minReplicas),
@@ -208,12 +220,21 @@ public class StreamAccess {
      *
      * @param allowStale whether streams without a leader are listed, without their state, instead of a 503
      */
+    public List<Found> list(String account, String subject, StreamKind kind, boolean allowStale) {
+        return listed(account, subject, kind, allowStale).found();
+    }
+
+    /** Checks a permission other than the operation's. */
     public List<Found> list(
             String account, String subject, StreamKind kind, Permission permission, boolean allowStale) {
         return listed(account, subject, kind, permission, allowStale).found();
     }
 
-    Listed listed(String account, String subject, StreamKind kind, Permission permission, boolean allowStale) {
+    Listed listed(String account, String subject, StreamKind kind, boolean allowStale) {
+        return listed(account, subject, kind, request.permission(), allowStale);
+    }
+
+    private Listed listed(String account, String subject, StreamKind kind, Permission permission, boolean allowStale) {
         record Known(Map<String, StreamRecord> records, List<Region> open) {}
         Known stored = access.require(
                 account, permission, (scope, row) -> new Known(records.ofAccount(account), regions.open(row)));

@@ -1,7 +1,5 @@
 package io.penstock.controlplane.streams.stream;
 
-import io.penstock.controlplane.clients.command.DryRun;
-import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -10,7 +8,7 @@ import io.penstock.controlplane.clients.broker.Configs;
 import io.penstock.controlplane.clients.broker.Statuses;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.clients.broker.Views;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
@@ -19,7 +17,6 @@ import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Listing;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
@@ -63,7 +60,7 @@ public class StreamResource {
     private final Purges purges;
     private final Removals removals;
     private final Paging paging;
-    private final Idempotency idempotency;
+    private final Commands commands;
 
     StreamResource(
             StreamAccess access,
@@ -73,7 +70,7 @@ public class StreamResource {
             Purges purges,
             Removals removals,
             Paging paging,
-            Idempotency idempotency) {
+            Commands commands) {
         this.access = access;
         this.subjects = subjects;
         this.statuses = statuses;
@@ -81,7 +78,7 @@ public class StreamResource {
         this.purges = purges;
         this.removals = removals;
         this.paging = paging;
-        this.idempotency = idempotency;
+        this.commands = commands;
     }
 
     /** A subject and how many messages it has. */
@@ -106,8 +103,7 @@ public class StreamResource {
                     boolean includeBuckets,
             @QueryParam("include_status") boolean includeStatus,
             @Context UriInfo uri) {
-        StreamAccess.Listed listed =
-                access.listed(account, subject, StreamKind.STREAM, Permission.STREAMS_READ, allowStale);
+        StreamAccess.Listed listed = access.listed(account, subject, StreamKind.STREAM, allowStale);
         Paging.Page<ObjectNode> page = Listing.page(
                 paging,
                 uri,
@@ -124,11 +120,10 @@ public class StreamResource {
     @POST
     @Requires(Permission.STREAMS_WRITE)
     @Consumes("application/json")
-    @Endpoint(id = "createStream", summary = "Create a stream", parameters = "IdemKey")
+    @Endpoint(id = "createStream", summary = "Create a stream", dryRun = true, parameters = "IdemKey")
     @Returns(status = 201, schema = "Stream", dryRun = "StreamDryRun")
     public RestResponse<ObjectNode> create(
             @PathParam("account") String account,
-            @QueryParam("dry_run") boolean dryRun,
             @QueryParam("replace_deleted") boolean replaceDeleted,
             @Doc(schema = "StreamCreate") Body<ObjectNode> body) {
         ObjectNode given = body.object();
@@ -136,21 +131,19 @@ public class StreamResource {
         ArchiveSetting.refuseIn(given);
         ObjectNode config = Configs.STREAM.toBroker(given);
         StreamForms.requireName(config);
-        StreamAccess.Ground ground = access.ground(account, config.path("name").asText(), Permission.STREAMS_WRITE);
-        Streams.Wish wish = new Streams.Wish(
+        StreamAccess.CreationContext context =
+                access.creationContext(account, config.path("name").asText());
+        Streams.NewStream wanted = new Streams.NewStream(
                 StreamKind.STREAM,
-                StreamForms.withDefaults(config, ground.replicas()),
-                protection == null ? ground.protects() : protection,
+                StreamForms.withDefaults(config, context.replicas()),
+                protection == null ? context.protects() : protection,
                 replaceDeleted);
-        if (dryRun) {
-            StreamAccess.Found made = streams.tryCreate(account, ground, wish);
-            return DryRuns.answer(dryRun(made, Views.changes(NODES.objectNode(), Streams.shown(wish.config()))));
-        }
-        return idempotency.onceResuming(body.bytes(), earlier -> {
-            ObjectNode made = StreamAccess.view(streams.create(account, ground, wish.after(earlier)));
-            return Answer.created(
-                    made, made.path("etag").asText(), StreamKind.STREAM.path(account, wish.name()));
-        });
+        return commands.resumable(earlier -> StreamAccess.view(streams.create(account, context, wanted.after(earlier))))
+                .plan(() -> plan(
+                        streams.tryCreate(account, context, wanted),
+                        Views.changes(NODES.objectNode(), Streams.shown(wanted.config()))))
+                .once(body)
+                .created(_ -> StreamKind.STREAM.path(account, wanted.name()));
     }
 
     @GET
@@ -177,7 +170,7 @@ public class StreamResource {
     @Endpoint(id = "getStreamStatus", summary = "State and lag of mirror and sources; dropped and refused messages")
     @Returns(schema = "StreamStatus")
     public ObjectNode status(@PathParam("account") String account, @PathParam("stream") String stream) {
-        access.require(account, stream, Permission.STREAMS_READ);
+        access.require(account, stream);
         return statuses.stream(account, stream);
     }
 
@@ -185,31 +178,29 @@ public class StreamResource {
     @Requires(Permission.STREAMS_WRITE)
     @Path("/{stream}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    @Endpoint(id = "updateStream", summary = "Change a stream", parameters = "IfMatchRequired")
+    @Endpoint(id = "updateStream", summary = "Change a stream", dryRun = true, parameters = "IfMatchRequired")
     @Returns(schema = "Stream", dryRun = "StreamDryRun")
     public RestResponse<ObjectNode> update(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("region") String region,
-            @QueryParam("dry_run") boolean dryRun,
             @Doc(schema = "StreamPatch") Body<ObjectNode> body) {
         ObjectNode given = body.object();
         Boolean protection = StreamForms.takeProtection(given);
         ArchiveSetting.refuseIn(given);
         ObjectNode patch = Configs.STREAM.toBroker(given);
-        StreamAccess.Found current = access.find(account, stream, region, Permission.STREAMS_WRITE);
+        StreamAccess.Found current = access.findIn(account, stream, region);
         Etags.require(ifMatch, current.etag());
         ArchiveSetting.keepIn(patch, current.info().path("config"));
-        ObjectNode config = streams.edited(current, patch, protection, Permission.STREAMS_WRITE);
-        if (dryRun) {
-            StreamAccess.Found after = streams.tryUpdate(current, config);
-            JsonNode next = after.info().path("config");
-            ObjectNode out = dryRun(after, Streams.changes(current, next));
-            out.set("impact", removals.impact(current, next));
-            return DryRuns.answer(out);
-        }
-        return answer(streams.update(current, StreamKind.STREAM, config));
+        ObjectNode config = streams.edited(current, patch, protection);
+        return commands.of(() -> StreamAccess.view(streams.update(current, StreamKind.STREAM, config)))
+                .plan(() -> {
+                    StreamAccess.Found after = streams.tryUpdate(current, config);
+                    JsonNode next = after.info().path("config");
+                    return plan(after, Streams.changes(current, next)).set("impact", removals.impact(current, next));
+                })
+                .ok();
     }
 
     @DELETE
@@ -218,86 +209,56 @@ public class StreamResource {
     @Endpoint(
             id = "deleteStream",
             summary = "Delete a stream with its messages and consumers",
+            dryRun = true,
             parameters = "IfMatchRequired")
     @Returns(dryRun = "DeleteDryRun")
     public RestResponse<Object> delete(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
             @QueryParam("region") String region,
             @QueryParam("permanent") boolean permanent) {
-        StreamAccess.Found current;
-        try {
-            current = access.find(account, stream, region, Permission.STREAMS_WRITE);
-        } catch (ProblemException gone) {
-            if (!permanent || gone.code() != ErrorCode.DELETED_RECOVERABLE) {
-                throw gone;
-            }
-            StreamRecord deleted = access.deleted(account, stream, Permission.STREAMS_WRITE);
-            if (dryRun) {
-                return deletionImpact(streams.remains(deleted), null);
-            }
-            streams.purge(deleted);
-            return RestResponse.noContent();
-        }
-        Etags.require(ifMatch, current.etag());
-        if (dryRun) {
-            return deletionImpact(current.info(), streams.restorableUntil(current, permanent));
-        }
-        streams.delete(current, StreamKind.STREAM, permanent);
-        return RestResponse.noContent();
+        return streams.deletion(
+                        account, stream, region, StreamKind.STREAM, ifMatch, permanent, StreamResource::deletionImpact)
+                .noContent();
     }
 
     @POST
     @Requires(Permission.STREAMS_WRITE)
     @Path("/{stream}/actions/restore")
     @Consumes("application/json")
-    @Endpoint(id = "restoreStream", summary = "Restore a deleted stream", parameters = "IdemKey")
+    @Endpoint(id = "restoreStream", summary = "Restore a deleted stream", dryRun = true, parameters = "IdemKey")
     @Returns(schema = "Stream")
     public RestResponse<ObjectNode> restore(
-            @PathParam("account") String account,
-            @PathParam("stream") String stream,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<Void> body) {
+            @PathParam("account") String account, @PathParam("stream") String stream, Body<Void> body) {
         body.requireEmpty();
-        if (dryRun) {
-            streams.tryRestore(access.deleted(account, stream, Permission.STREAMS_WRITE));
-            return DryRuns.answer(DryRun.action(Map.of()));
-        }
-        return idempotency.onceResuming(body.bytes(), earlier -> {
-            ObjectNode back =
-                    StreamAccess.view(streams.restoreAgain(account, stream, Permission.STREAMS_WRITE, earlier));
-            return new Answer<>(200, back, back, back.path("etag").asText(), null);
-        });
+        return streams.restoration(account, stream, StreamAccess::view)
+                .once(body)
+                .ok();
     }
 
     @POST
     @Requires(Permission.STREAMS_WRITE)
     @Path("/{stream}/actions/purge")
     @Consumes("application/json")
-    @Endpoint(id = "purgeStream", summary = "Purge messages", parameters = "IdemKey")
+    @Endpoint(id = "purgeStream", summary = "Purge messages", dryRun = true, parameters = "IdemKey")
     @Returns(schema = "PurgeResult", dryRun = "PurgeDryRun")
     public RestResponse<Object> purge(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
-            @QueryParam("dry_run") boolean dryRun,
             @Doc(optional = true) Body<Purges.PurgeRequest> body) {
         Purges.PurgeRequest form = body.read();
-        StreamAccess.Found found = access.find(account, stream, Permission.STREAMS_WRITE);
+        StreamAccess.Found found = access.find(account, stream);
         Purges.check(form);
         if (found.deletionProtection()) {
             throw ProblemException.of(
                     ErrorCode.DELETION_PROTECTED,
                     "It is protected from deletion, of its messages too. Set deletion_protection to false first.");
         }
-        if (dryRun) {
-            return DryRuns.answer(Map.of("would_purge", purges.count(account, stream, form)));
-        }
-        return idempotency.once(body.bytes(), () -> {
-            Map<String, Object> done = Map.of("purged", purges.purge(account, stream, form));
-            return new Answer<>(200, done, done, null, null);
-        });
+        return commands.<Object>of(() -> Map.of("purged", purges.purge(account, stream, form)))
+                .plan(() -> Map.of("would_purge", purges.count(account, stream, form)))
+                .once(body)
+                .ok();
     }
 
     @GET
@@ -311,7 +272,7 @@ public class StreamResource {
             @QueryParam("filter") @Doc("Wildcards allowed; default >.") String filter,
             @Context UriInfo uri) {
         Window window = paging.window(uri);
-        access.require(account, stream, Permission.STREAMS_READ);
+        access.require(account, stream);
         StreamSubjects.Page<SubjectCount> page = subjects.list(
                 new StreamSubjects.Query(account, stream, filter == null ? ">" : filter),
                 window.after(),
@@ -324,25 +285,18 @@ public class StreamResource {
         Statuses.addTo(rows, row -> statuses.stream(account, row.path("name").asText()));
     }
 
-    private static RestResponse<Object> deletionImpact(JsonNode info, Instant restorableUntil) {
+    private static ObjectNode deletionImpact(JsonNode info, Instant restorableUntil) {
         ObjectNode out = NODES.objectNode();
         out.set("affected", Streams.affected(info));
-        out.put("restorable_until", restorableUntil == null ? null : ApiJson.format(restorableUntil));
-        return DryRuns.answer(out);
+        return out.put("restorable_until", restorableUntil == null ? null : ApiJson.format(restorableUntil));
     }
 
-    private static ObjectNode dryRun(StreamAccess.Found after, JsonNode changes) {
+    private static ObjectNode plan(StreamAccess.Found after, JsonNode changes) {
         ObjectNode out = NODES.objectNode();
         out.put("valid", true);
         out.set("stream", StreamAccess.view(after));
         out.set("changes", changes);
         out.set("affected", Streams.affected(NODES.objectNode()));
         return out;
-    }
-
-    private static RestResponse<ObjectNode> answer(StreamAccess.Found found) {
-        return ResponseBuilder.ok(StreamAccess.view(found))
-                .header("ETag", found.etag())
-                .build();
     }
 }

@@ -23,10 +23,11 @@ public class StreamSetup {
             String account, StreamKind kind, ObjectNode config, boolean dryRun, Optional<Instant> earlier) {
         StreamForms.requireName(config);
         Permission permission = kind == StreamKind.KV_BUCKET ? Permission.KV_WRITE : Permission.STREAMS_WRITE;
-        StreamAccess.Ground ground = access.ground(account, config.path("name").asText(), permission);
-        Streams.Wish wish = new Streams.Wish(
-                kind, StreamForms.withDefaults(config, ground.replicas()), ground.protects(), false, earlier);
-        return dryRun ? streams.tryCreate(account, ground, wish) : streams.create(account, ground, wish);
+        StreamAccess.CreationContext context =
+                access.creationContext(account, config.path("name").asText(), permission);
+        Streams.NewStream wanted = new Streams.NewStream(
+                kind, StreamForms.withDefaults(config, context.replicas()), context.protects(), false, earlier);
+        return dryRun ? streams.tryCreate(account, context, wanted) : streams.create(account, context, wanted);
     }
 
     public void addSubject(String account, String stream, String subject, boolean dryRun) {

@@ -9,14 +9,17 @@ import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.clients.broker.StreamPlace;
 import io.penstock.controlplane.clients.broker.Views;
+import io.penstock.controlplane.clients.command.Change;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
-import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.streams.stream.StreamAccess.Found;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.ApiJson;
+import io.penstock.support.web.Etags;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Event;
 import java.time.Clock;
@@ -24,6 +27,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Changes of streams, those of buckets too, and what they would do. */
@@ -45,6 +50,7 @@ public class Streams {
     private final Tenancy tenancy;
     private final RequestInfo request;
     private final Clock clock;
+    private final Commands commands;
 
     Streams(
             JetStream jetStream,
@@ -57,7 +63,8 @@ public class Streams {
             Tenancy tenancy,
             RequestInfo request,
             Clock clock,
-            Event<StreamOpened> opened) {
+            Event<StreamOpened> opened,
+            Commands commands) {
         this.jetStream = jetStream;
         this.records = records;
         this.access = access;
@@ -69,25 +76,26 @@ public class Streams {
         this.request = request;
         this.clock = clock;
         this.opened = opened;
+        this.commands = commands;
     }
 
     /**
      * A stream to make: its configuration as the broker takes it, and our own settings. `earlier` is when a run of the same call began
      * that may have made it.
      */
-    public record Wish(
+    public record NewStream(
             StreamKind kind,
             ObjectNode config,
             boolean deletionProtection,
             boolean replaceDeleted,
             Optional<Instant> earlier) {
         /** As it is when nobody has tried before. */
-        public Wish(StreamKind kind, ObjectNode config, boolean deletionProtection, boolean replaceDeleted) {
+        public NewStream(StreamKind kind, ObjectNode config, boolean deletionProtection, boolean replaceDeleted) {
             this(kind, config, deletionProtection, replaceDeleted, Optional.empty());
         }
 
-        public Wish after(Optional<Instant> run) {
-            return new Wish(kind, config, deletionProtection, replaceDeleted, run);
+        public NewStream after(Optional<Instant> run) {
+            return new NewStream(kind, config, deletionProtection, replaceDeleted, run);
         }
 
         String name() {
@@ -99,67 +107,68 @@ public class Streams {
         }
     }
 
-    Found create(String account, StreamAccess.Ground ground, Wish wish) {
-        JetStream there = placing.forNew(ground.regions(), wish.config());
-        toReplace(account, ground, wish).ifPresent(deleted -> {
+    Found create(String account, StreamAccess.CreationContext context, NewStream wanted) {
+        JetStream there = placing.forNew(context.regions(), wanted.config());
+        toReplace(account, context, wanted).ifPresent(deleted -> {
             // The deleted stream is lost for good, so the broker must be willing to make the new one.
-            checks.through(there).replace(account, wish.forBroker(), jetStream.stream(account, wish.name()));
+            checks.through(there).replace(account, wanted.forBroker(), jetStream.stream(account, wanted.name()));
             trash.purge(deleted);
         });
         JsonNode info = audit.around(
                 account,
-                wish.kind().noun() + ".created",
-                wish.kind().path(account, wish.name()),
-                Map.of("config", shown(wish.config())),
-                () -> there.ensure(account, "STREAM.CREATE." + wish.name(), wish.forBroker()),
+                wanted.kind().noun() + ".created",
+                wanted.kind().path(account, wanted.name()),
+                Map.of("config", shown(wanted.config())),
+                () -> there.ensure(account, "STREAM.CREATE." + wanted.name(), wanted.forBroker()),
                 (scope, made) -> {
-                    if (ground.record().isPresent()) {
-                        trash.forget(account, wish.name());
+                    if (context.record().isPresent()) {
+                        trash.forget(account, wanted.name());
                     }
-                    if (wish.deletionProtection()) {
-                        records.protect(scope, account, wish.name(), true);
+                    if (wanted.deletionProtection()) {
+                        records.protect(scope, account, wanted.name(), true);
                     }
                 });
-        opened.fire(new StreamOpened(account, wish.name(), true));
-        return new Found(account, info, wish.deletionProtection());
+        opened.fire(new StreamOpened(account, wanted.name(), true));
+        return new Found(account, info, wanted.deletionProtection());
     }
 
     /** The stream as {@link #create} would make it, or the refusal that it would get. */
-    Found tryCreate(String account, StreamAccess.Ground ground, Wish wish) {
-        StreamChecks there = checks.through(placing.forNew(ground.regions(), wish.config()));
-        JsonNode config = toReplace(account, ground, wish).isPresent()
-                ? there.replace(account, wish.forBroker(), jetStream.stream(account, wish.name()))
-                : there.create(account, wish.forBroker());
+    Found tryCreate(String account, StreamAccess.CreationContext context, NewStream wanted) {
+        StreamChecks there = checks.through(placing.forNew(context.regions(), wanted.config()));
+        JsonNode config = toReplace(account, context, wanted).isPresent()
+                ? there.replace(account, wanted.forBroker(), jetStream.stream(account, wanted.name()))
+                : there.create(account, wanted.forBroker());
         ObjectNode info = NODES.objectNode();
         info.set("config", config);
         info.put("created", clock.instant().toString());
-        return new Found(account, info, wish.deletionProtection());
+        return new Found(account, info, wanted.deletionProtection());
     }
 
     /** Refuses a name that is taken, by a deleted stream too unless that is to be replaced. Returns the one to replace. */
-    private Optional<StreamRecord> toReplace(String account, StreamAccess.Ground ground, Wish wish) {
+    private Optional<StreamRecord> toReplace(String account, StreamAccess.CreationContext context, NewStream wanted) {
         JsonNode there;
         try {
-            there = jetStream.stream(account, wish.name());
+            there = jetStream.stream(account, wanted.name());
         } catch (ProblemException absent) {
             if (absent.code() == ErrorCode.NOT_FOUND) {
                 return Optional.empty();
             }
             throw absent;
         }
-        StreamRecord deleted = ground.record().filter(one -> one.deleted(there)).orElse(null);
-        if (deleted == null && Views.madeSince(there, wish.earlier())) {
+        StreamRecord deleted =
+                context.record().filter(one -> one.deleted(there)).orElse(null);
+        if (deleted == null && Views.madeSince(there, wanted.earlier())) {
             return Optional.empty();
         }
         if (deleted == null) {
             throw ProblemException.of(ErrorCode.ALREADY_EXISTS, "The name is taken here. Choose another one.")
                     .param("err_code", 10058);
         }
-        if (!wish.replaceDeleted()) {
+        if (!wanted.replaceDeleted()) {
             throw ProblemException.of(
                             ErrorCode.ALREADY_EXISTS,
                             "The name belongs to a deleted one that can still be restored. Restore it with POST "
-                                    + wish.kind().path(account, wish.name())
+                                    + wanted.kind().path(account, wanted.name())
                                     + "/actions/restore, or create with replace_deleted=true to lose it for good.")
                     .param("recoverable", true)
                     .param("purge_at", ApiJson.format(deleted.purgeAt()));
@@ -168,13 +177,13 @@ public class Streams {
     }
 
     /** The broker's configuration after a merge patch. `deletionProtection` null leaves it. */
-    ObjectNode edited(Found current, ObjectNode patch, Boolean deletionProtection, Permission permission) {
+    ObjectNode edited(Found current, ObjectNode patch, Boolean deletionProtection) {
         JsonNode before = current.info().path("config");
         ObjectNode config = MetadataFlag.SINGLE_REPLICA.set(
                 merged(current.info(), patch), MetadataFlag.SINGLE_REPLICA.isSet(before));
         JsonNode replicas = patch.path("num_replicas");
         if (!replicas.isMissingNode() && !ConfigCodec.same(replicas, before.get("num_replicas"))) {
-            config = access.ground(current.account(), current.name(), permission)
+            config = access.creationContext(current.account(), current.name())
                     .replicas()
                     .apply(config, replicas);
         }
@@ -227,8 +236,37 @@ public class Streams {
         return Views.streamConfig(config);
     }
 
+    /**
+     * Deletes a living stream, or with `permanent` one that is deleted already.
+     *
+     * @param plan answers a dry run from the broker's info and the time until which a restore is possible, or null
+     */
+    Change<Void> deletion(
+            String account,
+            String stream,
+            String region,
+            StreamKind kind,
+            String ifMatch,
+            boolean permanent,
+            BiFunction<JsonNode, Instant, ?> plan) {
+        Found current;
+        try {
+            current = access.findIn(account, stream, region);
+        } catch (ProblemException gone) {
+            if (!permanent || gone.code() != ErrorCode.DELETED_RECOVERABLE) {
+                throw gone;
+            }
+            StreamRecord deleted = access.deleted(account, stream);
+            return commands.action(() -> purge(deleted))
+                    .plan(() -> plan.apply(jetStream.stream(account, stream), null));
+        }
+        Etags.require(ifMatch, current.etag());
+        return commands.action(() -> delete(current, kind, permanent))
+                .plan(() -> plan.apply(current.info(), restorableUntil(current, permanent)));
+    }
+
     /** Until when a deletion now could be taken back; null when it would be final. */
-    public Instant restorableUntil(Found current, boolean permanent) {
+    private Instant restorableUntil(Found current, boolean permanent) {
         if (current.deletionProtection()) {
             throw ProblemException.of(
                     ErrorCode.DELETION_PROTECTED,
@@ -244,7 +282,7 @@ public class Streams {
     }
 
     /** For a while only, unless there is nothing in it or `permanent` says so. */
-    public void delete(Found current, StreamKind kind, boolean permanent) {
+    private void delete(Found current, StreamKind kind, boolean permanent) {
         Instant purgeAt = restorableUntil(current, permanent);
         String account = current.account();
         String name = current.name();
@@ -280,13 +318,8 @@ public class Streams {
         }
     }
 
-    /** What the broker still holds of a deleted stream. */
-    JsonNode remains(StreamRecord record) {
-        return jetStream.stream(record.account(), record.name());
-    }
-
     /** What is deleted already, for good. */
-    void purge(StreamRecord record) {
+    private void purge(StreamRecord record) {
         StreamKind kind = StreamKind.of(record.name());
         audit.around(
                 record.account(),
@@ -300,13 +333,22 @@ public class Streams {
                 (scope, answer) -> trash.forget(record.account(), record.name()));
     }
 
+    /** Restores a deleted stream. A dry run asks the broker whether it would take the saved configuration. */
+    Change<ObjectNode> restoration(String account, String stream, Function<Found, ObjectNode> view) {
+        return commands.resumable(earlier -> view.apply(restoreAgain(account, stream, earlier)))
+                .plan(() -> {
+                    checks.update(account, trash.savedConfig(access.deleted(account, stream)));
+                    return DryRun.action(Map.of());
+                });
+    }
+
     /** A restore that an earlier run of the same call may have ended already. */
-    Found restoreAgain(String account, String stream, Permission permission, Optional<Instant> earlier) {
+    private Found restoreAgain(String account, String stream, Optional<Instant> earlier) {
         try {
-            return restore(access.deleted(account, stream, permission));
+            return restore(access.deleted(account, stream));
         } catch (ProblemException refused) {
             if (refused.code() == ErrorCode.STATE_CONFLICT && earlier.isPresent()) {
-                return access.find(account, stream, permission);
+                return access.find(account, stream);
             }
             throw refused;
         }
@@ -322,14 +364,6 @@ public class Streams {
                 () -> trash.open(record),
                 (scope, answer) -> trash.forget(record.account(), record.name()));
         opened.fire(new StreamOpened(record.account(), record.name(), true));
-        return new Found(record.account(), info, false);
-    }
-
-    /** The stream as a restore would make it. */
-    Found tryRestore(StreamRecord record) {
-        JsonNode config = checks.update(record.account(), trash.savedConfig(record));
-        ObjectNode info = jetStream.stream(record.account(), record.name()).deepCopy();
-        info.set("config", config);
         return new Found(record.account(), info, false);
     }
 
