@@ -2,11 +2,11 @@ package io.penstock.accountservice;
 
 import io.penstock.accountservice.sync.SystemConnection;
 import io.penstock.accountservice.sync.SystemConnections;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.support.observe.Audience;
 import io.penstock.support.observe.GaugeSource;
 import io.penstock.support.observe.Gauges;
 import io.penstock.support.sql.Sql;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 
@@ -45,9 +45,8 @@ class ServiceGauges implements GaugeSource {
                     "region",
                     region.region());
         }
-        Counts counts = QuarkusTransaction.requiringNew()
-                .call(() -> sql.one(
-                        """
+        Counts counts = Transaction.call(
+                () -> sql.one("""
                         select count(*) filter (where synced_revision = revision),
                                count(*) filter (where synced_revision <> revision and last_error is null),
                                count(*) filter (where synced_revision <> revision and last_error is not null),

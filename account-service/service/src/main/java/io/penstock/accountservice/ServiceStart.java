@@ -8,7 +8,7 @@ import io.penstock.accountservice.issue.ConnectionEvidence;
 import io.penstock.accountservice.replica.KeyWatch;
 import io.penstock.accountservice.sync.Reconciler;
 import io.penstock.accountservice.sync.SystemConnections;
-import io.quarkus.narayana.jta.QuarkusTransaction;
+import io.penstock.accountservice.transaction.Transaction;
 import io.quarkus.runtime.StartupEvent;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
@@ -69,7 +69,7 @@ class ServiceStart {
     }
 
     private void checkAudit() {
-        Optional<String> broken = QuarkusTransaction.requiringNew().call(audit::firstBreak);
+        Optional<String> broken = Transaction.call(audit::firstBreak);
         broken.ifPresent(what -> LOG.errorf("the audit chain is broken: %s", what));
     }
 }

@@ -7,13 +7,13 @@ import io.penstock.accountservice.store.AccountState;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.Locks;
 import io.penstock.accountservice.store.SyncState;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.statement.Statement;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -59,7 +59,7 @@ public class AccountService {
     /** Creates or changes an account. The same wish again changes nothing. */
     public Put put(Statement statement, String accountId, AccountSpec spec) {
         check(accountId, spec);
-        return QuarkusTransaction.requiringNew().call(() -> {
+        return Transaction.call(() -> {
             // Two first requests for one id must not both create it.
             locks.exclusive("create|" + accountId);
             AccountEntity account = accounts.lock(accountId).orElse(null);
@@ -135,7 +135,7 @@ public class AccountService {
 
     /** Starts the deletion. False when it is under way or done. */
     public boolean delete(Statement statement, String accountId) {
-        return QuarkusTransaction.requiringNew().call(() -> {
+        return Transaction.call(() -> {
             AccountEntity account = accounts.lock(accountId)
                     .orElseThrow(() -> ProblemException.of(ErrorCode.NOT_FOUND, "there is no account " + accountId));
             if (account.state == AccountState.DELETED || account.state == AccountState.DELETING) {

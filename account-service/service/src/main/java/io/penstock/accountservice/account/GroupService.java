@@ -10,12 +10,12 @@ import io.penstock.accountservice.store.GroupState;
 import io.penstock.accountservice.store.Groups;
 import io.penstock.accountservice.store.KeyState;
 import io.penstock.accountservice.store.KeyVersionEntity;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.KeyType;
 import io.penstock.statement.Statement;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Duration;
@@ -57,7 +57,7 @@ public class GroupService {
     /** Creates or changes a group. True when the account's claims have to change. */
     public boolean put(Statement statement, String accountId, String groupId, GroupSpec spec) {
         check(groupId, spec);
-        return QuarkusTransaction.requiringNew().call(() -> {
+        return Transaction.call(() -> {
             AccountEntity account = lockAlive(accountId);
             GroupEntity group = groups.ofAccount(accountId, groupId).orElse(null);
             String template = specs.write(spec.template());
@@ -91,7 +91,7 @@ public class GroupService {
             throw ProblemException.invalid("keep_previous_seconds must be 0 to " + LONGEST_OVERLAP.toSeconds());
         }
         Instant now = clock.instant();
-        List<KeyRef> removed = QuarkusTransaction.requiringNew().call(() -> {
+        List<KeyRef> removed = Transaction.call(() -> {
             AccountEntity account = lockAlive(accountId);
             GroupEntity group = visible(accountId, groupId);
             requireActive(group);
@@ -122,7 +122,7 @@ public class GroupService {
 
     /** Removes a group with all its keys. False when it was removed before. */
     public boolean remove(Statement statement, String accountId, String groupId) {
-        List<KeyRef> removed = QuarkusTransaction.requiringNew().call(() -> {
+        List<KeyRef> removed = Transaction.call(() -> {
             AccountEntity account = lockAlive(accountId);
             GroupEntity group = visible(accountId, groupId);
             List<KeyRef> gone = new ArrayList<>();
@@ -145,7 +145,7 @@ public class GroupService {
     /** Removes the account's retiring keys whose time is up. True when there were any. */
     boolean removeRetired(String accountId) {
         Instant now = clock.instant();
-        List<KeyRef> removed = QuarkusTransaction.requiringNew().call(() -> {
+        List<KeyRef> removed = Transaction.call(() -> {
             List<KeyRef> gone = new ArrayList<>();
             AccountEntity account = accounts.lock(accountId).orElseThrow();
             for (GroupEntity group : groups.allOf(accountId)) {
@@ -188,7 +188,7 @@ public class GroupService {
     /** Brings the internal group of an account made by an earlier version up to date. True when it was not. */
     boolean refreshManagementGroup(String accountId) {
         String template = specs.write(ManagementGroup.TEMPLATE);
-        return QuarkusTransaction.requiringNew().call(() -> {
+        return Transaction.call(() -> {
             AccountEntity account = accounts.lock(accountId).orElseThrow();
             GroupEntity group = groups.ofAccount(accountId, ManagementGroup.ID).orElse(null);
             if (group == null || group.template.equals(template)) {

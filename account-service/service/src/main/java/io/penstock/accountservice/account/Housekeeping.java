@@ -3,7 +3,7 @@ package io.penstock.accountservice.account;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.Groups;
-import io.quarkus.narayana.jta.QuarkusTransaction;
+import io.penstock.accountservice.transaction.Transaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Instant;
@@ -48,15 +48,14 @@ public class Housekeeping {
     public List<String> run() {
         Instant now = clock.instant();
         List<String> changed = new ArrayList<>();
-        List<String> due = QuarkusTransaction.requiringNew().call(() -> groups.accountsWithKeysToRetire(now));
+        List<String> due = Transaction.call(() -> groups.accountsWithKeysToRetire(now));
         for (String accountId : due) {
             if (groupService.removeRetired(accountId)) {
                 changed.add(accountId);
             }
         }
         if (!managementGroupsChecked) {
-            List<AccountEntity> page =
-                    QuarkusTransaction.requiringNew().call(() -> accounts.liveAfter(checkedUpTo, CHECKED_PER_RUN));
+            List<AccountEntity> page = Transaction.call(() -> accounts.liveAfter(checkedUpTo, CHECKED_PER_RUN));
             for (AccountEntity account : page) {
                 checkedUpTo = account.accountId;
                 if (groupService.refreshManagementGroup(account.accountId) || regions.refresh(account.accountId)) {
@@ -67,7 +66,7 @@ public class Housekeeping {
         }
         if (!now.isBefore(nextPruning)) {
             nextPruning = now.plusSeconds(PRUNE_INTERVAL_SECONDS);
-            for (String accountId : QuarkusTransaction.requiringNew().call(accounts::idsWithRevokedKeys)) {
+            for (String accountId : Transaction.call(accounts::idsWithRevokedKeys)) {
                 if (revocationService.prune(accountId)) {
                     changed.add(accountId);
                 }

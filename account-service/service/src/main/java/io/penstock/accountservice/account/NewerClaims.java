@@ -11,12 +11,12 @@ import io.penstock.accountservice.store.KeyVersionEntity;
 import io.penstock.accountservice.store.RevocationEvent;
 import io.penstock.accountservice.store.Revocations;
 import io.penstock.accountservice.store.StoredTokens;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
 import io.penstock.claims.SigningKey;
 import io.penstock.statement.Statement;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -68,8 +68,7 @@ public class NewerClaims {
         } catch (InvalidTokenException _) {
             return;
         }
-        QuarkusTransaction.requiringNew()
-                .call(() -> adopt(accounts.lock(accountId).orElseThrow(), held))
+        Transaction.call(() -> adopt(accounts.lock(accountId).orElseThrow(), held))
                 .forEach(journal::append);
     }
 

@@ -4,8 +4,8 @@ import io.penstock.accountservice.config.RegionSettings;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.StoredTokens;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.AccountClaims;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 import java.util.stream.Stream;
@@ -45,7 +45,7 @@ public class OpenRegions {
     /** Raises the revision of an account that was signed before there were several regions; returns whether it did. */
     boolean refresh(String accountId) {
         return regions.several()
-                && QuarkusTransaction.requiringNew().call(() -> {
+                && Transaction.call(() -> {
                     AccountEntity account = accounts.lock(accountId).orElseThrow();
                     if (account.jwt == null || !lacksRegion(StoredTokens.account(account.jwt, accountId))) {
                         return false;

@@ -10,7 +10,7 @@ import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.Locks;
 import io.penstock.accountservice.store.RevocationEvent;
 import io.penstock.accountservice.store.Revocations;
-import io.quarkus.narayana.jta.QuarkusTransaction;
+import io.penstock.accountservice.transaction.Transaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -108,7 +108,7 @@ public class RevocationJournal {
             return 0;
         }
         List<Entry> here = read(file.get());
-        int restored = QuarkusTransaction.requiringNew().call(() -> {
+        int restored = Transaction.call(() -> {
             locks.exclusive("revocation-journal");
             Set<Entry> there = new LinkedHashSet<>(stored());
             List<Entry> lost = here.stream()

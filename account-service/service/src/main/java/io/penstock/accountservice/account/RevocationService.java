@@ -6,12 +6,12 @@ import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.Issuances;
 import io.penstock.accountservice.store.RevocationEvent;
 import io.penstock.accountservice.store.Revocations;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
 import io.penstock.statement.Statement;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.temporal.ChronoUnit;
@@ -57,7 +57,7 @@ public class RevocationService {
         if (before != null && (before < 1 || before > clock.instant().getEpochSecond() + 1)) {
             throw ProblemException.invalid("before must be a unix second that is not in the future");
         }
-        RevocationEvent revoked = QuarkusTransaction.requiringNew().call(() -> {
+        RevocationEvent revoked = Transaction.call(() -> {
             AccountEntity account = AccountLocks.alive(accounts, accountId);
             long now = clock.instant().getEpochSecond();
             // A token issued just after an earlier revocation carries that second plus one, which may be ahead of now.
@@ -95,7 +95,7 @@ public class RevocationService {
     /** Takes a revocation back; a problem when none is in force. */
     public void lift(Statement statement, String accountId, String userPublicKey) {
         checkKey(userPublicKey);
-        RevocationEvent lifted = QuarkusTransaction.requiringNew().call(() -> {
+        RevocationEvent lifted = Transaction.call(() -> {
             AccountEntity account = AccountLocks.alive(accounts, accountId);
             RevocationEvent inForce = revocations.inForce(accountId).get(userPublicKey);
             if (inForce == null) {
@@ -112,7 +112,7 @@ public class RevocationService {
      * stay: nobody can say when their tokens expire. True when the claims changed.
      */
     boolean prune(String accountId) {
-        List<RevocationEvent> pruned = QuarkusTransaction.requiringNew().call(() -> {
+        List<RevocationEvent> pruned = Transaction.call(() -> {
             AccountEntity account = accounts.lock(accountId).orElseThrow();
             long now = clock.instant().getEpochSecond();
             List<RevocationEvent> entries = new ArrayList<>();

@@ -9,10 +9,9 @@ import io.penstock.accountservice.store.AccountState;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.SyncState;
 import io.penstock.accountservice.sync.Pushes;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.support.web.CurrentStatement;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.transaction.Transactional;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
@@ -67,12 +66,11 @@ public class AdminAccountResource {
     public record Pushed(int pushed, List<Pushes.Failure> failed, String nextAfter) {}
 
     @GET
-    @Transactional
     public Page list(@QueryParam("after") String after) {
-        List<Row> rows = accounts.liveAfter(After.of(new After(after)), PAGE).stream()
+        List<Row> rows = Transaction.call(() -> accounts.liveAfter(After.of(new After(after)), PAGE).stream()
                 .map(one -> new Row(
                         one.accountId, one.publicKey, one.name, one.state, one.jwt, regions.of(one), one.syncState()))
-                .toList();
+                .toList());
         return new Page(rows, rows.size() < PAGE ? null : rows.getLast().accountId());
     }
 
@@ -90,14 +88,13 @@ public class AdminAccountResource {
         String after = After.of(request);
         List<Pushes.Failure> failed = new ArrayList<>();
         if (after.isEmpty()) {
-            QuarkusTransaction.requiringNew()
-                    .run(() -> audit.append(statement.get(), "claims.push_requested", SystemAccount.OWNER, Map.of()));
+            Transaction.run(
+                    () -> audit.append(statement.get(), "claims.push_requested", SystemAccount.OWNER, Map.of()));
             pushes.ownAccounts().forEach(error -> failed.add(new Pushes.Failure(SystemAccount.OWNER, error)));
         }
-        List<String> ids = QuarkusTransaction.requiringNew()
-                .call(() -> accounts.liveAfter(after, Pushes.SLICE).stream()
-                        .map(account -> account.accountId)
-                        .toList());
+        List<String> ids = Transaction.call(() -> accounts.liveAfter(after, Pushes.SLICE).stream()
+                .map(account -> account.accountId)
+                .toList());
         List<Pushes.Failure> refused = pushes.accounts(ids);
         failed.addAll(refused);
         return new Pushed(ids.size() - refused.size(), failed, ids.size() < Pushes.SLICE ? null : ids.getLast());

@@ -9,11 +9,11 @@ import io.penstock.accountservice.rotation.SigningKeyRotation;
 import io.penstock.accountservice.rotation.WrappingKeyRotation;
 import io.penstock.accountservice.statement.CalledByOperator;
 import io.penstock.accountservice.sync.Pushes;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.CurrentStatement;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
@@ -72,7 +72,7 @@ public class AdminKeyResource {
     public Status status() {
         return new Status(
                 KeyExport.name(config.keystore().store()),
-                QuarkusTransaction.requiringNew().call(replicas::alive),
+                Transaction.call(replicas::alive),
                 wrapping.census(),
                 signing.state());
     }

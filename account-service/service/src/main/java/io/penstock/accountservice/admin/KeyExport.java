@@ -6,9 +6,9 @@ import io.penstock.accountservice.config.ServiceConfig;
 import io.penstock.accountservice.custody.Custody;
 import io.penstock.accountservice.custody.SealedStore;
 import io.penstock.accountservice.operator.SystemAccount;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.statement.Statement;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.transaction.Transactional;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -37,26 +37,28 @@ public class KeyExport {
 
     public record Page(String store, String wrapping, List<File> files, String nextAfter) {}
 
-    @Transactional
     Page after(Statement statement, String after) {
-        SealedStore store = custody.store();
-        List<String> owners = store.owners(after, OWNERS);
-        List<File> files = new ArrayList<>();
-        for (String owner : owners) {
-            for (String name : store.names(owner)) {
-                store.read(owner, name).ifPresent(entry -> files.add(file(owner + "/" + name, entry)));
+        return Transaction.call(() -> {
+            SealedStore store = custody.store();
+            List<String> owners = store.owners(after, OWNERS);
+            List<File> files = new ArrayList<>();
+            for (String owner : owners) {
+                for (String name : store.names(owner)) {
+                    store.read(owner, name).ifPresent(entry -> files.add(file(owner + "/" + name, entry)));
+                }
             }
-        }
-        boolean last = owners.size() < OWNERS;
-        if (last) {
-            files.add(file(RevocationJournal.FILE_NAME, journal.export()));
-        }
-        audit.append(statement, "keys.exported", SystemAccount.OWNER, Map.of("owners", owners.size(), "after", after));
-        return new Page(
-                name(config.keystore().store()),
-                name(config.keystore().wrapping()),
-                files,
-                last ? null : owners.getLast());
+            boolean last = owners.size() < OWNERS;
+            if (last) {
+                files.add(file(RevocationJournal.FILE_NAME, journal.export()));
+            }
+            audit.append(
+                    statement, "keys.exported", SystemAccount.OWNER, Map.of("owners", owners.size(), "after", after));
+            return new Page(
+                    name(config.keystore().store()),
+                    name(config.keystore().wrapping()),
+                    files,
+                    last ? null : owners.getLast());
+        });
     }
 
     static String name(Enum<?> setting) {

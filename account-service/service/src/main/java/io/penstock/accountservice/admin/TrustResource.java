@@ -4,8 +4,8 @@ import io.penstock.accountservice.operator.BootstrapFiles;
 import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.statement.CalledByAnyone;
 import io.penstock.accountservice.store.OperatorEntity;
+import io.penstock.accountservice.transaction.Transaction;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.transaction.Transactional;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import java.util.Map;
@@ -24,9 +24,8 @@ public class TrustResource {
     public record Trust(String operatorPublicKey, Map<String, String> files) {}
 
     @GET
-    @Transactional
     public Trust get() {
-        OperatorEntity operator = keys.operator();
+        OperatorEntity operator = Transaction.call(keys::operator);
         return new Trust(operator.publicKey, BootstrapFiles.of(operator));
     }
 }

@@ -5,7 +5,7 @@ import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.Issuances;
 import io.penstock.accountservice.sync.SystemConnection;
 import io.penstock.accountservice.sync.SystemConnections;
-import io.quarkus.narayana.jta.QuarkusTransaction;
+import io.penstock.accountservice.transaction.Transaction;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
@@ -51,8 +51,8 @@ public class ConnectedAccountResource {
             active.addAll(activity.publicKeys());
             complete &= activity.complete();
         }
-        List<String> ids = QuarkusTransaction.requiringNew()
-                .call(() -> Stream.concat(issuances.connectedSince(from).stream(), accounts.idsOf(active).stream())
+        List<String> ids = Transaction.call(
+                () -> Stream.concat(issuances.connectedSince(from).stream(), accounts.idsOf(active).stream())
                         .distinct()
                         .toList());
         return new ConnectedAccounts(ids, complete);

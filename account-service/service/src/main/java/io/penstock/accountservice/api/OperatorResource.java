@@ -2,8 +2,8 @@ package io.penstock.accountservice.api;
 
 import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.store.OperatorEntity;
+import io.penstock.accountservice.transaction.Transaction;
 import io.smallrye.common.annotation.RunOnVirtualThread;
-import jakarta.transaction.Transactional;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import java.util.List;
@@ -26,13 +26,14 @@ public class OperatorResource {
     public record SystemAccountView(String publicKey, String jwt) {}
 
     @GET
-    @Transactional
     public OperatorView get() {
-        OperatorEntity operator = keys.operator();
-        return new OperatorView(
-                operator.publicKey,
-                operator.jwt,
-                new SystemAccountView(operator.systemAccountPublicKey, operator.systemAccountJwt),
-                keys.signingKeys());
+        return Transaction.call(() -> {
+            OperatorEntity operator = keys.operator();
+            return new OperatorView(
+                    operator.publicKey,
+                    operator.jwt,
+                    new SystemAccountView(operator.systemAccountPublicKey, operator.systemAccountJwt),
+                    keys.signingKeys());
+        });
     }
 }

@@ -3,7 +3,7 @@ package io.penstock.accountservice.api;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.sync.SystemConnection;
 import io.penstock.accountservice.sync.SystemConnections;
-import io.quarkus.narayana.jta.QuarkusTransaction;
+import io.penstock.accountservice.transaction.Transaction;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
@@ -37,6 +37,6 @@ public class RegionResource {
                 region.region(),
                 connected,
                 connected ? region.nodes() : 0,
-                QuarkusTransaction.requiringNew().call(() -> accounts.idsBehindIn(region.region())));
+                Transaction.call(() -> accounts.idsBehindIn(region.region())));
     }
 }

@@ -8,8 +8,8 @@ import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.GroupEntity;
 import io.penstock.accountservice.store.Groups;
 import io.penstock.accountservice.store.Revocations;
+import io.penstock.accountservice.transaction.Transaction;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.transaction.Transactional;
 import java.util.List;
 
 /** What the endpoints answer, read anew after a change. */
@@ -29,29 +29,28 @@ class Views {
         this.specs = specs;
     }
 
-    @Transactional
     AccountView summary(String accountId) {
-        return AccountView.of(accounts.get(accountId), null, null);
+        return Transaction.call(() -> AccountView.of(accounts.get(accountId), null, null));
     }
 
-    @Transactional
     AccountView detail(String accountId) {
-        AccountEntity account = accounts.get(accountId);
-        List<GroupView> views = groups.allOf(accountId).stream()
-                .filter(group -> !group.internal)
-                .map(group -> view(group, account))
-                .toList();
-        List<AccountView.RevocationView> revoked = revocations.inForce(accountId).values().stream()
-                .filter(event -> !ConnectorGroup.ID.equals(event.actor))
-                .map(event -> new AccountView.RevocationView(
-                        event.userPublicKey, event.revokedAt, event.reason, event.createdAt))
-                .toList();
-        return AccountView.of(account, views, revoked);
+        return Transaction.call(() -> {
+            AccountEntity account = accounts.get(accountId);
+            List<GroupView> views = groups.allOf(accountId).stream()
+                    .filter(group -> !group.internal)
+                    .map(group -> view(group, account))
+                    .toList();
+            List<AccountView.RevocationView> revoked = revocations.inForce(accountId).values().stream()
+                    .filter(event -> !ConnectorGroup.ID.equals(event.actor))
+                    .map(event -> new AccountView.RevocationView(
+                            event.userPublicKey, event.revokedAt, event.reason, event.createdAt))
+                    .toList();
+            return AccountView.of(account, views, revoked);
+        });
     }
 
-    @Transactional
     GroupView group(String accountId, String groupId) {
-        return view(groupService.visible(accountId, groupId), accounts.get(accountId));
+        return Transaction.call(() -> view(groupService.visible(accountId, groupId), accounts.get(accountId)));
     }
 
     private GroupView view(GroupEntity group, AccountEntity account) {

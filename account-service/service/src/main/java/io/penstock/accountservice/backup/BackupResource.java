@@ -9,8 +9,8 @@ import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.RestoreState;
 import io.penstock.accountservice.sync.SyncQueue;
 import io.penstock.accountservice.sync.SystemConnections;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.support.web.CurrentStatement;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.POST;
@@ -69,7 +69,7 @@ public class BackupResource {
     @GET
     public Overview overview() {
         return new Overview(
-                QuarkusTransaction.requiringNew().call(operator::operator).publicKey,
+                Transaction.call(operator::operator).publicKey,
                 restore.inProgress(),
                 system.all().stream()
                         .map(region -> new RegionNodes(
@@ -94,9 +94,8 @@ public class BackupResource {
     @Path("actions/end-restore")
     public Map<String, Object> endRestore(Empty request) {
         restore.end();
-        QuarkusTransaction.requiringNew()
-                .run(() -> audit.append(statement.get(), "restore.ended", MeteringAccount.OWNER, Map.of()));
-        for (String accountId : QuarkusTransaction.requiringNew().call(accounts::unsyncedIds)) {
+        Transaction.run(() -> audit.append(statement.get(), "restore.ended", MeteringAccount.OWNER, Map.of()));
+        for (String accountId : Transaction.call(accounts::unsyncedIds)) {
             var _ = queue.request(accountId);
         }
         return Map.of();

@@ -2,13 +2,13 @@ package io.penstock.accountservice.backup;
 
 import io.penstock.accountservice.audit.AuditLog;
 import io.penstock.accountservice.operator.MeteringAccount;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.statement.Statement;
 import io.penstock.support.observe.GaugeSource;
 import io.penstock.support.observe.Gauges;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.transaction.Transactional;
 import java.time.Clock;
 import java.util.Map;
 
@@ -29,26 +29,27 @@ public class BackupResults implements GaugeSource {
         this.clock = clock;
     }
 
-    @Transactional
     void add(Statement statement, Result result) {
         if (result == null || result.failed() == null || result.bytes() < 0 || result.seconds() < 0) {
             throw ProblemException.invalid("a result needs failed, and bytes and seconds cannot be negative");
         }
-        sql.update(
-                "update account_service.backup_state set attempted_at = ?1, failed = ?2",
-                clock.instant(),
-                result.failed());
-        if (!result.failed()) {
+        Transaction.run(() -> {
             sql.update(
-                    "update account_service.backup_state set succeeded_at = attempted_at, bytes = ?1, seconds = ?2",
-                    result.bytes(),
-                    result.seconds());
-        }
-        audit.append(
-                statement,
-                result.failed() ? "backup.failed" : "backup.completed",
-                MeteringAccount.OWNER,
-                Map.of("bytes", result.bytes()));
+                    "update account_service.backup_state set attempted_at = ?1, failed = ?2",
+                    clock.instant(),
+                    result.failed());
+            if (!result.failed()) {
+                sql.update(
+                        "update account_service.backup_state set succeeded_at = attempted_at, bytes = ?1, seconds = ?2",
+                        result.bytes(),
+                        result.seconds());
+            }
+            audit.append(
+                    statement,
+                    result.failed() ? "backup.failed" : "backup.completed",
+                    MeteringAccount.OWNER,
+                    Map.of("bytes", result.bytes()));
+        });
     }
 
     @Override
@@ -57,9 +58,8 @@ public class BackupResults implements GaugeSource {
     }
 
     @Override
-    @Transactional
     public void read(Gauges gauges) {
-        State state = sql.one(
+        State state = Transaction.call(() -> sql.one(
                 """
                         select coalesce(extract(epoch from attempted_at), 0) as attempted, cast(failed as integer) as failed,
                           coalesce(extract(epoch from succeeded_at), 0) as succeeded, bytes, seconds,
@@ -71,7 +71,7 @@ public class BackupResults implements GaugeSource {
                         row.getDouble(3),
                         row.getLong(4),
                         row.getLong(5),
-                        row.getInt(6)));
+                        row.getInt(6))));
         gauges.add(
                 "penstock_backup_last_attempt_timestamp_seconds",
                 "When the last backup ended; 0 before the first.",

@@ -5,13 +5,13 @@ import io.penstock.accountservice.custody.KeyVault;
 import io.penstock.accountservice.issue.ManagementCredentials.Credential;
 import io.penstock.accountservice.issue.SecretText;
 import io.penstock.accountservice.operator.MeteringAccount;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.claims.UserClaims;
 import io.penstock.claims.UserLimits;
 import io.penstock.statement.Statement;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -40,7 +40,7 @@ class UsageCredentials {
             long now = clock.instant().getEpochSecond();
             long expiresAt = now + VALID_SECONDS;
             UserClaims claims = UserClaims.of(pair.publicKey(), "penstock-admin", "", UserLimits.SCOPED, List.of());
-            String jwt = QuarkusTransaction.requiringNew().call(() -> {
+            String jwt = Transaction.call(() -> {
                 audit.append(
                         statement,
                         "usage_credential.issued",

@@ -1,9 +1,9 @@
 package io.penstock.accountservice.changes;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ public class ChangeQueue {
 
     /** Stores each change once. Returns those that found no room; changes of an unknown account are left out. */
     List<ClientChange> add(String accountPublicKey, List<ClientChange> changes) {
-        return QuarkusTransaction.requiringNew().call(() -> {
+        return Transaction.call(() -> {
             List<String> account = entities.createQuery(
                             "select accountId from AccountEntity where publicKey = :key", String.class)
                     .setParameter("key", accountPublicKey)
@@ -61,7 +61,7 @@ public class ChangeQueue {
 
     /** The oldest changes, in the order in which they came. */
     public List<Entry> oldest() {
-        return QuarkusTransaction.requiringNew().call(() -> {
+        return Transaction.call(() -> {
             List<Stored> rows = sql.list(
                     "select account_id, event from account_service.client_change order by seq limit ?1",
                     row -> new Stored(row.getString(1), row.getString(2)),
@@ -79,7 +79,6 @@ public class ChangeQueue {
         if (ids == null || ids.isEmpty() || ids.size() > PAGE) {
             throw ProblemException.invalid("ids must name 1 to " + PAGE + " changes");
         }
-        int _ = QuarkusTransaction.requiringNew()
-                .call(() -> sql.update("delete from account_service.client_change where event_id = any (?1)", ids));
+        Transaction.run(() -> sql.update("delete from account_service.client_change where event_id = any (?1)", ids));
     }
 }

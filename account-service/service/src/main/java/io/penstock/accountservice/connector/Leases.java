@@ -10,13 +10,13 @@ import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.RestoreState;
 import io.penstock.accountservice.store.SyncState;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.connectorapi.ConnectorJson;
 import io.penstock.connectorapi.Grant;
 import io.penstock.connectorapi.Lease;
 import io.penstock.statement.Statement;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import java.time.Clock;
@@ -78,7 +78,7 @@ class Leases {
             throw ProblemException.invalid("a lease needs secrets, and a definition if it has a worker");
         }
         String id = LeaseEntity.id(connector, lease.test());
-        return QuarkusTransaction.requiringNew().call(() -> {
+        return Transaction.call(() -> {
             AccountEntity account = AccountLocks.alive(accounts, accountId);
             removeUnused();
             LeaseEntity row = Objects.requireNonNullElseGet(database.find(LeaseEntity.class, id), LeaseEntity::new);
@@ -115,7 +115,7 @@ class Leases {
         String id = LeaseEntity.id(connector, request.test());
         restore.refuseWhileInProgress();
         limits.requireEnabled();
-        return QuarkusTransaction.requiringNew().call(() -> {
+        return Transaction.call(() -> {
             String accountId = sql.first(
                             "select account_id from account_service.connector_lease where id = ?", Sql.TEXT, id)
                     .orElseThrow(Leases::lost);

@@ -6,12 +6,12 @@ import io.penstock.accountservice.custody.KeyRef;
 import io.penstock.accountservice.custody.KeyVault;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.Accounts;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.connectorapi.ConnectorJson;
 import io.penstock.connectorapi.ConnectorSecrets;
 import io.penstock.connectorapi.SealRequest;
 import io.penstock.statement.Statement;
 import io.penstock.support.problem.ProblemException;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -41,7 +41,7 @@ class SealedSecrets {
                         .allMatch(secret -> KeyRef.isId(secret.getKey()) && secret.getValue() != null)) {
             throw ProblemException.invalid("a connector id, a destination and named secrets must be given");
         }
-        return QuarkusTransaction.requiringNew().call(() -> {
+        return Transaction.call(() -> {
             AccountEntity _ = AccountLocks.alive(accounts, accountId);
             Map<String, String> sealed = new TreeMap<>();
             request.secrets()

@@ -10,6 +10,7 @@ import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.GroupEntity;
 import io.penstock.accountservice.store.Groups;
 import io.penstock.accountservice.store.KeyVersionEntity;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.ActivationClaims;
 import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.KeyType;
@@ -17,7 +18,6 @@ import io.penstock.claims.NKeys;
 import io.penstock.claims.ShareKind;
 import io.penstock.statement.Statement;
 import io.penstock.support.problem.ProblemException;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Instant;
@@ -63,7 +63,7 @@ public class Activations {
     public Activation issue(Statement statement, String accountId, Request request) {
         ShareKind kind = check(request);
         limits.check(accountId);
-        return QuarkusTransaction.requiringNew().call(() -> {
+        return Transaction.call(() -> {
             AccountEntity account = AccountLocks.alive(accounts, accountId);
             GroupEntity group = groups.ofAccount(accountId, ManagementGroup.ID)
                     .orElseThrow(() -> new IllegalStateException("account " + accountId + " has no internal key"));

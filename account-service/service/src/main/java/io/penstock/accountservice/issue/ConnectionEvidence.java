@@ -3,11 +3,11 @@ package io.penstock.accountservice.issue;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.accountservice.store.ClientText;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.Claims;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
 import io.penstock.support.observe.BackgroundJobs;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import io.quarkus.runtime.ShutdownEvent;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
@@ -118,7 +118,7 @@ public class ConnectionEvidence {
         // Replicas that lock the same rows in the same order do not deadlock.
         batch.sort(Comparator.comparing(Seen::userPublicKey).thenComparing(seen -> String.valueOf(seen.jti())));
         try {
-            QuarkusTransaction.requiringNew().run(() -> batch.forEach(this::write));
+            Transaction.run(() -> batch.forEach(this::write));
         } catch (RuntimeException e) {
             LOG.warnf("%d connection events could not be stored: %s", batch.size(), e.getMessage());
         }

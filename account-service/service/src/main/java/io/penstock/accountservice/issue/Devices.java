@@ -10,10 +10,10 @@ import io.penstock.accountservice.store.DeviceRecords;
 import io.penstock.accountservice.store.GroupEntity;
 import io.penstock.accountservice.store.IssuanceEntity;
 import io.penstock.accountservice.store.Issuances;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.DeviceRecord;
 import io.penstock.statement.Statement;
 import io.penstock.support.problem.ProblemException;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -75,7 +75,7 @@ public class Devices {
             throw ProblemException.invalid("tags and version must be given");
         }
         IssueService.checkTags(topics.tags());
-        QuarkusTransaction.requiringNew().run(() -> {
+        Transaction.run(() -> {
             AccountEntity account = AccountLocks.alive(accounts, accountId);
             long before = records.count(accountId);
             boolean changed = false;

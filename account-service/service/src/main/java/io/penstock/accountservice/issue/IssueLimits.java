@@ -2,10 +2,10 @@ package io.penstock.accountservice.issue;
 
 import io.penstock.accountservice.config.ServiceConfig;
 import io.penstock.accountservice.custody.KeyRef;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 
 /**
@@ -49,7 +49,7 @@ public class IssueLimits {
         if (!KeyRef.isId(accountId)) {
             throw ProblemException.of(ErrorCode.NOT_FOUND, "there is no account " + accountId);
         }
-        QuarkusTransaction.requiringNew().run(() -> {
+        Transaction.run(() -> {
             // All issuing queues on one row, so the commit must not wait for the disk.
             sql.update("set local synchronous_commit = off");
             takeTokens.run();
@@ -80,7 +80,7 @@ public class IssueLimits {
 
     /** Removes the buckets that are full, since a new one would be the same. */
     public void removeFull() {
-        QuarkusTransaction.requiringNew().run(() -> sql.update("""
+        Transaction.run(() -> sql.update("""
                 delete from account_service.issue_bucket where name in
                   (select name from account_service.issue_bucket where full_at < %s for update skip locked)
                 """.formatted(NOW)));

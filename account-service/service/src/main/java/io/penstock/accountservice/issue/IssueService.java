@@ -11,6 +11,7 @@ import io.penstock.accountservice.store.GroupEntity;
 import io.penstock.accountservice.store.IssuanceEntity;
 import io.penstock.accountservice.store.Issuances;
 import io.penstock.accountservice.store.Revocations;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.CredentialsFile;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
@@ -20,7 +21,6 @@ import io.penstock.claims.NKeys;
 import io.penstock.statement.Statement;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -91,7 +91,7 @@ public class IssueService {
             IssueRequest request,
             String userPublicKey,
             NKeyPair generated) {
-        Secrets secrets = QuarkusTransaction.requiringNew().call(() -> {
+        Secrets secrets = Transaction.call(() -> {
             AccountEntity account = AccountLocks.active(accounts, accountId);
             GroupEntity group = groups.visible(accountId, groupId);
             GroupService.requireActive(group);

@@ -9,10 +9,10 @@ import io.penstock.accountservice.store.KeyState;
 import io.penstock.accountservice.store.KeyVersionEntity;
 import io.penstock.accountservice.store.RevocationEvent;
 import io.penstock.accountservice.store.Revocations;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.transaction.Transactional;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.DateTimeException;
@@ -70,43 +70,45 @@ public class Ledger {
     public record Page(List<Entry> data, String nextCursor) {}
 
     /** An account's entries, newest first. */
-    @Transactional
     public Page list(String accountId, String userId, String cursor) {
-        if (accounts.findById(accountId) == null) {
-            throw ProblemException.of(ErrorCode.NOT_FOUND, "there is no account " + accountId);
-        }
-        Instant before = null;
-        String beforeId = null;
-        if (cursor != null) {
-            try {
-                String[] parts =
-                        new String(Base64.getUrlDecoder().decode(cursor), StandardCharsets.US_ASCII).split("\\|", -1);
-                before = Instant.parse(parts[0]);
-                beforeId = parts.length == 2 ? parts[1] : "";
-            } catch (IllegalArgumentException | DateTimeException e) {
-                throw ProblemException.invalid("the cursor is not one of this list");
+        return Transaction.call(() -> {
+            if (accounts.findById(accountId) == null) {
+                throw ProblemException.of(ErrorCode.NOT_FOUND, "there is no account " + accountId);
             }
-        }
-        List<IssuanceEntity> found = issuances.page(accountId, userId, before, beforeId, PAGE + 1);
-        boolean more = found.size() > PAGE;
-        List<IssuanceEntity> page = more ? found.subList(0, PAGE) : found;
-        Map<String, RevocationEvent> revoked = revocations.inForce(accountId);
-        Set<String> liveKeys = liveKeys(accountId);
-        return new Page(
-                page.stream()
-                        .map(issuance -> entry(issuance, revoked, liveKeys))
-                        .toList(),
-                more ? cursorAfter(page.getLast()) : null);
+            Instant before = null;
+            String beforeId = null;
+            if (cursor != null) {
+                try {
+                    String[] parts = new String(Base64.getUrlDecoder().decode(cursor), StandardCharsets.US_ASCII)
+                            .split("\\|", -1);
+                    before = Instant.parse(parts[0]);
+                    beforeId = parts.length == 2 ? parts[1] : "";
+                } catch (IllegalArgumentException | DateTimeException e) {
+                    throw ProblemException.invalid("the cursor is not one of this list");
+                }
+            }
+            List<IssuanceEntity> found = issuances.page(accountId, userId, before, beforeId, PAGE + 1);
+            boolean more = found.size() > PAGE;
+            List<IssuanceEntity> page = more ? found.subList(0, PAGE) : found;
+            Map<String, RevocationEvent> revoked = revocations.inForce(accountId);
+            Set<String> liveKeys = liveKeys(accountId);
+            return new Page(
+                    page.stream()
+                            .map(issuance -> entry(issuance, revoked, liveKeys))
+                            .toList(),
+                    more ? cursorAfter(page.getLast()) : null);
+        });
     }
 
     /** One entry. */
-    @Transactional
     public Entry get(String issuanceId) {
-        IssuanceEntity issuance = issuances.findById(issuanceId);
-        if (issuance == null) {
-            throw ProblemException.of(ErrorCode.NOT_FOUND, "there is no issuance " + issuanceId);
-        }
-        return entry(issuance, revocations.inForce(issuance.accountId), liveKeys(issuance.accountId));
+        return Transaction.call(() -> {
+            IssuanceEntity issuance = issuances.findById(issuanceId);
+            if (issuance == null) {
+                throw ProblemException.of(ErrorCode.NOT_FOUND, "there is no issuance " + issuanceId);
+            }
+            return entry(issuance, revocations.inForce(issuance.accountId), liveKeys(issuance.accountId));
+        });
     }
 
     private Set<String> liveKeys(String accountId) {

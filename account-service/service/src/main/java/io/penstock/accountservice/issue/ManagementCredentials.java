@@ -8,11 +8,11 @@ import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.GroupEntity;
 import io.penstock.accountservice.store.Groups;
 import io.penstock.accountservice.store.RestoreState;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.statement.Statement;
 import io.penstock.support.problem.ProblemException;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -94,7 +94,7 @@ public class ManagementCredentials {
         try (NKeyPair pair = NKeyPair.generate(KeyType.USER, random)) {
             long now = clock.instant().getEpochSecond();
             long expiresAt = now + request.ttlSeconds();
-            String jwt = QuarkusTransaction.requiringNew().call(() -> {
+            String jwt = Transaction.call(() -> {
                 AccountEntity account = AccountLocks.alive(accounts, accountId);
                 GroupEntity group = groups.ofAccount(accountId, ManagementGroup.ID)
                         .orElseThrow(

@@ -6,13 +6,13 @@ import io.penstock.accountservice.issue.ManagementCredentials.Credential;
 import io.penstock.accountservice.operator.MeteringAccount;
 import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.store.RestoreState;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.claims.UserClaims;
 import io.penstock.claims.UserLimits;
 import io.penstock.statement.Statement;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -55,7 +55,7 @@ public class MeteringCredentials {
         try (NKeyPair pair = NKeyPair.generate(KeyType.USER, random)) {
             long now = clock.instant().getEpochSecond();
             long expiresAt = now + VALID_SECONDS;
-            String jwt = QuarkusTransaction.requiringNew().call(() -> {
+            String jwt = Transaction.call(() -> {
                 audit.append(
                         statement,
                         "metering_credential.issued",

@@ -5,6 +5,7 @@ import io.penstock.accountservice.custody.KeyVault;
 import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.operator.OwnAccounts;
 import io.penstock.accountservice.operator.SystemAccount;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.CredentialsFile;
 import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.KeyType;
@@ -12,7 +13,6 @@ import io.penstock.claims.NKeyPair;
 import io.penstock.claims.UserClaims;
 import io.penstock.claims.UserLimits;
 import io.penstock.statement.Statement;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -59,7 +59,7 @@ public class SystemCredentials {
         try (NKeyPair pair = NKeyPair.generate(KeyType.USER, random)) {
             long now = clock.instant().getEpochSecond();
             long expiresAt = now + request.ttlSeconds();
-            String jwt = QuarkusTransaction.requiringNew().call(() -> {
+            String jwt = Transaction.call(() -> {
                 String account = operatorKeys.lock().systemAccountPublicKey;
                 String key = vault.ensure(SystemAccount.OPERATOR_KEY, KeyType.ACCOUNT);
                 ownAccounts.refresh(statement);

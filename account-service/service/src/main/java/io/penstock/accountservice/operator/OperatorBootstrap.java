@@ -7,9 +7,9 @@ import io.penstock.accountservice.custody.KeyRef;
 import io.penstock.accountservice.custody.KeyVault;
 import io.penstock.accountservice.custody.VaultException;
 import io.penstock.accountservice.store.OperatorEntity;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.KeyType;
 import io.penstock.statement.Statement;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.LockModeType;
@@ -60,7 +60,7 @@ public class OperatorBootstrap {
 
     /** Both steps, for a process that is alone. */
     public void run() {
-        QuarkusTransaction.requiringNew().run(this::ensure);
+        Transaction.run(this::ensure);
         writeFiles();
     }
 
@@ -75,10 +75,7 @@ public class OperatorBootstrap {
 
     /** Brings the nodes' files up to date, if a folder is configured for them. */
     public void writeFiles() {
-        config.bootstrap()
-                .dir()
-                .ifPresent(dir -> BootstrapFiles.write(
-                        dir, QuarkusTransaction.requiringNew().call(operatorKeys::operator)));
+        config.bootstrap().dir().ifPresent(dir -> BootstrapFiles.write(dir, Transaction.call(operatorKeys::operator)));
     }
 
     private void check(OperatorEntity operator) {

@@ -3,6 +3,7 @@ package io.penstock.accountservice.operator;
 import io.penstock.accountservice.config.ServiceConfig;
 import io.penstock.accountservice.custody.KeyVault;
 import io.penstock.accountservice.store.OperatorEntity;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
 import io.penstock.claims.JwtEncoder;
@@ -10,7 +11,6 @@ import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.claims.UserClaims;
 import io.penstock.claims.UserLimits;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -41,7 +41,7 @@ public class SystemUser {
 
     /** A new login. */
     public Login newLogin() {
-        OperatorEntity operator = QuarkusTransaction.requiringNew().call(operatorKeys::operator);
+        OperatorEntity operator = Transaction.call(operatorKeys::operator);
         String signingKey;
         try {
             signingKey = JwtDecoder.decodeAccount(operator.systemAccountJwt)

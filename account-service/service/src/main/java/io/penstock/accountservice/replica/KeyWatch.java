@@ -6,8 +6,8 @@ import io.penstock.accountservice.custody.VaultException;
 import io.penstock.accountservice.operator.OperatorBootstrap;
 import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.store.Locks;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.support.observe.BackgroundJobs;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import io.quarkus.runtime.ShutdownEvent;
 import jakarta.enterprise.event.Observes;
 import jakarta.inject.Singleton;
@@ -31,7 +31,7 @@ public class KeyWatch implements HealthCheck {
     private static final Logger LOG = Logger.getLogger(KeyWatch.class);
     private static final Duration INTERVAL = Duration.ofSeconds(5);
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
-    private static final int IMPORT_LIMIT_SECONDS = 600;
+    private static final Duration IMPORT_LIMIT = Duration.ofMinutes(10);
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("key-watch").factory());
@@ -131,8 +131,8 @@ public class KeyWatch implements HealthCheck {
 
     private void open() {
         // The import of a large key folder takes longer than the default allows.
-        QuarkusTransaction.requiringNew().timeout(IMPORT_LIMIT_SECONDS).run(() -> {
-            locks.exclusive(Locks.START, Duration.ofSeconds(IMPORT_LIMIT_SECONDS));
+        Transaction.run(IMPORT_LIMIT, () -> {
+            locks.exclusive(Locks.START, IMPORT_LIMIT);
             replicas.requireSameStore();
             bootstrap.ensure();
             replicas.report();
@@ -142,11 +142,11 @@ public class KeyWatch implements HealthCheck {
 
     private void check() {
         custody.refresh(clock.instant());
-        QuarkusTransaction.requiringNew().run(() -> {
+        Transaction.run(() -> {
             replicas.requireSameStore();
             replicas.report();
         });
-        QuarkusTransaction.requiringNew().run(operatorKeys::checkActiveKey);
+        Transaction.run(operatorKeys::checkActiveKey);
         try {
             bootstrap.writeFiles();
         } catch (UncheckedIOException e) {
@@ -165,7 +165,7 @@ public class KeyWatch implements HealthCheck {
         stopped = true;
         timer.shutdownNow();
         try {
-            QuarkusTransaction.requiringNew().run(replicas::leave);
+            Transaction.run(replicas::leave);
         } catch (RuntimeException e) {
             LOG.debugf("this process stays in the list of replicas until it counts as gone: %s", e.getMessage());
         }

@@ -11,11 +11,11 @@ import io.penstock.accountservice.store.OperatorEntity;
 import io.penstock.accountservice.store.StoredTokens;
 import io.penstock.accountservice.sync.DeviceSync;
 import io.penstock.accountservice.sync.Pushes;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.DeviceRecord;
 import io.penstock.statement.Statement;
 import io.penstock.support.problem.ProblemException;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 import java.util.Map;
@@ -62,7 +62,7 @@ public class SigningKeyRotation {
     public record Slice(int signed, List<Pushes.Failure> failed, String nextAfter) {}
 
     public State state() {
-        return QuarkusTransaction.requiringNew().call(() -> {
+        return Transaction.call(() -> {
             String active = operatorKeys.activeKey();
             String previous = previousKey();
             List<String> standby = operatorKeys.signingKeys().stream()
@@ -74,7 +74,7 @@ public class SigningKeyRotation {
 
     /** Makes the oldest standby key the active one. Nothing happens if {@code from} is no longer active. */
     public void switchFrom(Statement statement, String from) {
-        Optional<String> probe = QuarkusTransaction.requiringNew().call(() -> {
+        Optional<String> probe = Transaction.call(() -> {
             OperatorEntity operator = operatorKeys.operator();
             if (!maySwitchFrom(from)) {
                 return Optional.empty();
@@ -90,7 +90,7 @@ public class SigningKeyRotation {
         refuse(
                 pushes.token(probe.get()),
                 "not every node takes a token of the standby key, so the key stays; nodes need the current operator.conf");
-        QuarkusTransaction.requiringNew().run(() -> {
+        Transaction.run(() -> {
             OperatorEntity operator = operatorKeys.lock();
             if (maySwitchFrom(from)) {
                 operator.previousSigningKey = operator.activeSigningKey;
@@ -124,15 +124,10 @@ public class SigningKeyRotation {
             List<String> keys = recordsAfter(after);
             return new Slice(0, devices.push(keys), keys.size() < Pushes.SLICE ? null : keys.getLast());
         }
-        List<String> ids = QuarkusTransaction.requiringNew()
-                .call(() ->
-                        accounts
-                                .notConfirmedUnder(operatorKeys.activeKey(), after)
-                                .range(0, Pushes.SLICE - 1)
-                                .list()
-                                .stream()
-                                .map(account -> account.accountId)
-                                .toList());
+        List<String> ids = Transaction.call(() ->
+                accounts.notConfirmedUnder(operatorKeys.activeKey(), after).range(0, Pushes.SLICE - 1).list().stream()
+                        .map(account -> account.accountId)
+                        .toList());
         List<Pushes.Failure> failed = pushes.accounts(ids);
         if (ids.size() == Pushes.SLICE) {
             return new Slice(ids.size() - failed.size(), failed, ids.getLast());
@@ -142,8 +137,7 @@ public class SigningKeyRotation {
     }
 
     private List<String> recordsAfter(String key) {
-        return QuarkusTransaction.requiringNew()
-                .call(() -> records.notConfirmedUnder(operatorKeys.activeKey(), key, Pushes.SLICE));
+        return Transaction.call(() -> records.notConfirmedUnder(operatorKeys.activeKey(), key, Pushes.SLICE));
     }
 
     /**
@@ -156,7 +150,7 @@ public class SigningKeyRotation {
         if (!force) {
             refuse(pushes.ownAccounts(), "not every node has the system account under the active key");
         }
-        QuarkusTransaction.requiringNew().run(() -> {
+        Transaction.run(() -> {
             OperatorEntity operator = operatorKeys.lock();
             if (!key.equals(previousKey())) {
                 return;
@@ -177,7 +171,7 @@ public class SigningKeyRotation {
                     SystemAccount.OWNER,
                     Map.of("retired", key, "standby", standby, "accounts_left", left));
         });
-        QuarkusTransaction.requiringNew().run(operatorKeys::destroyReplaced);
+        Transaction.run(operatorKeys::destroyReplaced);
         bootstrap.writeFiles();
     }
 

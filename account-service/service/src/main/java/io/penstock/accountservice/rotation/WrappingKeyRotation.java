@@ -8,9 +8,9 @@ import io.penstock.accountservice.custody.VaultException;
 import io.penstock.accountservice.operator.SystemAccount;
 import io.penstock.accountservice.replica.Replicas;
 import io.penstock.accountservice.store.Locks;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.statement.Statement;
 import io.penstock.support.problem.ProblemException;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -48,11 +48,11 @@ public class WrappingKeyRotation {
         if (after.isEmpty()) {
             // The operator may have changed the key file a moment ago.
             custody.refresh(clock.instant());
-            QuarkusTransaction.requiringNew().run(replicas::report);
+            Transaction.run(replicas::report);
         }
         String target = dataKeys.newestVersion();
-        boolean switched = QuarkusTransaction.requiringNew().call(() -> switchTo(statement, target));
-        return QuarkusTransaction.requiringNew().call(() -> {
+        boolean switched = Transaction.call(() -> switchTo(statement, target));
+        return Transaction.call(() -> {
             locks.exclusive("rewrap");
             List<String> owners = custody.store().owners(after, SLICE);
             List<Failure> failed = new ArrayList<>();

@@ -1,10 +1,9 @@
 package io.penstock.accountservice.store;
 
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.transaction.Transactional;
 
 /** Whether the installation is being restored from a backup and still lacks its streams. */
 @ApplicationScoped
@@ -15,9 +14,9 @@ public class RestoreState {
         this.sql = sql;
     }
 
-    @Transactional
     public boolean inProgress() {
-        return sql.one("select restoring from account_service.backup_state", row -> row.getBoolean(1));
+        return Transaction.join(
+                () -> sql.one("select restoring from account_service.backup_state", row -> row.getBoolean(1)));
     }
 
     /** Keeps the other services away from the nodes, where they would take missing streams for deleted ones. */
@@ -37,6 +36,6 @@ public class RestoreState {
     }
 
     private void update(String statement) {
-        QuarkusTransaction.requiringNew().run(() -> sql.update(statement));
+        Transaction.run(() -> sql.update(statement));
     }
 }

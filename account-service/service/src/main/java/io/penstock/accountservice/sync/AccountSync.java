@@ -12,10 +12,10 @@ import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.DeviceRecords;
 import io.penstock.accountservice.store.Locks;
 import io.penstock.accountservice.store.StoredTokens;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.AccountClaims;
 import io.penstock.statement.Statement;
 import io.penstock.support.problem.ProblemException;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.util.List;
@@ -79,20 +79,20 @@ public class AccountSync {
 
     /** Brings the account's latest claims to all nodes. Throws what stands in the way, after recording it. */
     void run(String accountId) {
-        QuarkusTransaction.requiringNew().run(() -> {
+        Transaction.run(() -> {
             locks.exclusive("sync|" + accountId);
             try {
                 adoptNewerClaims(accountId);
-                Signed signed = QuarkusTransaction.requiringNew().call(() -> sign(accountId));
+                Signed signed = Transaction.call(() -> sign(accountId));
                 if (signed != null) {
                     Delivery delivery = deliver(signed);
-                    QuarkusTransaction.requiringNew().run(() -> record(accountId, signed, delivery));
+                    Transaction.run(() -> record(accountId, signed, delivery));
                     delivery.failure().ifPresent(reason -> {
                         throw new IllegalStateException(reason);
                     });
                 }
             } catch (RuntimeException e) {
-                QuarkusTransaction.requiringNew().run(() -> recordFailure(accountId, e.getMessage()));
+                Transaction.run(() -> recordFailure(accountId, e.getMessage()));
                 throw e;
             }
         });
@@ -100,7 +100,7 @@ public class AccountSync {
 
     /** Whether all nodes of a region hold the account's signed claims. True too for an account that has left them. */
     boolean isOnAllNodes(String accountId, NodeClaims nodes) {
-        AccountEntity account = QuarkusTransaction.requiringNew().call(() -> accounts.findById(accountId));
+        AccountEntity account = Transaction.call(() -> accounts.findById(accountId));
         if (account == null || account.jwt == null || account.state == AccountState.DELETED) {
             return true;
         }
@@ -124,7 +124,7 @@ public class AccountSync {
 
     /** The database may have been restored since a token was signed before this start, so the nodes are asked first. */
     private void adoptNewerClaims(String accountId) {
-        AccountEntity account = QuarkusTransaction.requiringNew().call(() -> accounts.findById(accountId));
+        AccountEntity account = Transaction.call(() -> accounts.findById(accountId));
         if (account == null
                 || account.jwt == null
                 || account.jwtIat >= startSecond

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.accountservice.audit.AuditLog;
 import io.penstock.accountservice.operator.SystemAccount;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.statement.Statement;
 import io.penstock.support.problem.ProblemException;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.io.IOException;
 import java.time.Duration;
@@ -69,12 +69,11 @@ public class Balancers {
         SystemConnection region =
                 system.named(Objects.requireNonNullElse(command.region(), "").strip());
         String node = Objects.requireNonNullElse(command.node(), "").strip();
-        QuarkusTransaction.requiringNew()
-                .run(() -> audit.append(
-                        statement,
-                        "cluster." + command.action() + "_requested",
-                        SystemAccount.OWNER,
-                        Map.of("region", region.region(), "node", node)));
+        Transaction.run(() -> audit.append(
+                statement,
+                "cluster." + command.action() + "_requested",
+                SystemAccount.OWNER,
+                Map.of("region", region.region(), "node", node)));
         return ask(region, command.action(), node);
     }
 

@@ -8,12 +8,12 @@ import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.DeviceRecords;
 import io.penstock.accountservice.store.IssuanceEntity;
 import io.penstock.accountservice.store.Issuances;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.ClaimsDigest;
 import io.penstock.claims.DeviceRecord;
 import io.penstock.claims.Registered;
 import io.penstock.claims.UserClaims;
 import io.penstock.claims.UserLimits;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.util.HexFormat;
@@ -69,7 +69,7 @@ public class DeviceSync {
     public void pushAndWait(String accountId, String userId) {
         Thread pushing = Thread.ofVirtual().name("device-push").start(() -> {
             try {
-                pushAll(QuarkusTransaction.requiringNew().call(() -> records.unpushed(accountId, userId)));
+                pushAll(Transaction.call(() -> records.unpushed(accountId, userId)));
             } catch (RuntimeException e) {
                 LOG.warnf("account %s: a device record is pushed later: %s", accountId, e.getMessage());
             }
@@ -84,8 +84,7 @@ public class DeviceSync {
     /** Pushes the records that are due, until none is left or a push fails. */
     void pushDue() {
         while (!system.connected().isEmpty()) {
-            List<String> due =
-                    QuarkusTransaction.requiringNew().call(() -> records.takeDue(now(), now() + LEASE_SECONDS, BATCH));
+            List<String> due = Transaction.call(() -> records.takeDue(now(), now() + LEASE_SECONDS, BATCH));
             if (due.isEmpty() || !pushAll(due)) {
                 return;
             }
@@ -106,13 +105,13 @@ public class DeviceSync {
     }
 
     private Optional<Pushes.Failure> push(String key) {
-        Signed signed = QuarkusTransaction.requiringNew()
-                .call(() -> records.lock(key).map(row -> sign(key, row)).orElse(null));
+        Signed signed = Transaction.call(
+                () -> records.lock(key).map(row -> sign(key, row)).orElse(null));
         if (signed == null) {
             return Optional.empty();
         }
         Delivery delivery = Delivery.update(system.all(), signed.open(), key, signed.jwt());
-        QuarkusTransaction.requiringNew().run(() -> {
+        Transaction.run(() -> {
             if (delivery.failure().isEmpty()) {
                 records.pushed(key, signed.jwt(), delivery.behind().isEmpty());
             } else {
@@ -147,7 +146,7 @@ public class DeviceSync {
 
     /** Drops expired records, and queues those that another key than the active one signed. */
     void tidyUp() {
-        QuarkusTransaction.requiringNew().run(() -> {
+        Transaction.run(() -> {
             records.removeExpired(now());
             records.pushAgainUnlessSignedBy(operator.activeKey(), now());
         });
@@ -163,7 +162,7 @@ public class DeviceSync {
         forEachPage(page -> {
             List<String> keys =
                     page.stream().map(DeviceRecords.Signed::key).filter(differs).toList();
-            QuarkusTransaction.requiringNew().run(() -> records.pushAgain(keys, now()));
+            Transaction.run(() -> records.pushAgain(keys, now()));
         });
     }
 
@@ -171,7 +170,7 @@ public class DeviceSync {
         List<DeviceRecords.Signed> page = List.of();
         do {
             String after = page.isEmpty() ? "" : page.getLast().key();
-            page = QuarkusTransaction.requiringNew().call(() -> records.signedAfter(after, PAGE));
+            page = Transaction.call(() -> records.signedAfter(after, PAGE));
             action.accept(page);
         } while (page.size() == PAGE);
     }

@@ -2,7 +2,7 @@ package io.penstock.accountservice.sync;
 
 import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.store.OperatorEntity;
-import io.quarkus.narayana.jta.QuarkusTransaction;
+import io.penstock.accountservice.transaction.Transaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ public class Pushes {
 
     /** Pushes the system account and the metering account; returns what went wrong. */
     public List<String> ownAccounts() {
-        OperatorEntity operator = QuarkusTransaction.requiringNew().call(operatorKeys::operator);
+        OperatorEntity operator = Transaction.call(operatorKeys::operator);
         return Stream.of(operator.systemAccountJwt, operator.meteringAccountJwt)
                 .flatMap(jwt -> token(jwt).stream())
                 .distinct()

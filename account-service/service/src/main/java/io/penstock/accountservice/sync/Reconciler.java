@@ -6,9 +6,9 @@ import io.penstock.accountservice.issue.IssueLimits;
 import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.OperatorEntity;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.claims.ClaimsDigest;
 import io.penstock.support.observe.BackgroundJobs;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.HashSet;
@@ -111,7 +111,7 @@ public class Reconciler {
 
     /** Another replica may have stopped between a change and its push. */
     private void takeOverPushes() {
-        for (String accountId : QuarkusTransaction.requiringNew().call(accounts::syncingIds)) {
+        for (String accountId : Transaction.call(accounts::syncingIds)) {
             var _ = queue.request(accountId);
         }
     }
@@ -123,8 +123,8 @@ public class Reconciler {
     /** A whole round for one region now, on the caller's thread. What it is known to lack goes first. */
     public void compare(SystemConnection connection) {
         connection.refreshNodes();
-        Set<String> lacking = new HashSet<>(QuarkusTransaction.requiringNew().call(accounts::unsyncedIds));
-        lacking.addAll(QuarkusTransaction.requiringNew().call(() -> accounts.idsBehindIn(connection.region())));
+        Set<String> lacking = new HashSet<>(Transaction.call(accounts::unsyncedIds));
+        lacking.addAll(Transaction.call(() -> accounts.idsBehindIn(connection.region())));
         lacking.forEach(accountId -> {
             var _ = queue.request(accountId);
         });
@@ -150,7 +150,7 @@ public class Reconciler {
 
     private ClaimsDigest signedDigest() {
         ClaimsDigest digest = new ClaimsDigest();
-        OperatorEntity operator = QuarkusTransaction.requiringNew().call(operatorKeys::operator);
+        OperatorEntity operator = Transaction.call(operatorKeys::operator);
         digest.add(operator.systemAccountPublicKey, operator.systemAccountJwt);
         digest.add(operator.meteringAccountPublicKey, operator.meteringAccountJwt);
         forEachSigned(
@@ -163,14 +163,14 @@ public class Reconciler {
         List<Accounts.SignedHash> page = List.of();
         do {
             String after = page.isEmpty() ? "" : page.getLast().accountId();
-            page = QuarkusTransaction.requiringNew().call(() -> accounts.signedAfter(after, PAGE));
+            page = Transaction.call(() -> accounts.signedAfter(after, PAGE));
             page.forEach(action);
         } while (page.size() == PAGE);
     }
 
     /** A node that started from the files of an earlier version has a system account that lacks rights of this service. */
     private void compareSystemAccount(SystemConnection connection) {
-        OperatorEntity operator = QuarkusTransaction.requiringNew().call(operatorKeys::operator);
+        OperatorEntity operator = Transaction.call(operatorKeys::operator);
         List<String> held = connection.lookup(operator.systemAccountPublicKey);
         if (held.isEmpty() || !held.stream().allMatch(operator.systemAccountJwt::equals)) {
             var _ = connection.push(operator.systemAccountJwt);
@@ -179,7 +179,7 @@ public class Reconciler {
     }
 
     private void compareMeteringAccount(SystemConnection connection) {
-        OperatorEntity operator = QuarkusTransaction.requiringNew().call(operatorKeys::operator);
+        OperatorEntity operator = Transaction.call(operatorKeys::operator);
         List<String> held = connection.lookup(operator.meteringAccountPublicKey);
         if (held.size() < Math.max(1, connection.nodes())
                 || !held.stream().allMatch(operator.meteringAccountJwt::equals)) {

@@ -5,10 +5,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.penstock.accountservice.audit.AuditLog;
 import io.penstock.accountservice.operator.SystemAccount;
+import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.statement.Statement;
 import io.penstock.support.nats.StoreRequest;
 import io.penstock.support.problem.ProblemException;
-import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +90,7 @@ public class Stores {
     }
 
     private void record(Statement statement, String action, Map<String, ?> details) {
-        QuarkusTransaction.requiringNew().run(() -> audit.append(statement, action, SystemAccount.OWNER, details));
+        Transaction.run(() -> audit.append(statement, action, SystemAccount.OWNER, details));
     }
 
     private static ProblemException interrupted() {
