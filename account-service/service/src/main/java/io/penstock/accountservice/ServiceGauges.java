@@ -2,11 +2,11 @@ package io.penstock.accountservice;
 
 import io.penstock.accountservice.sync.SystemConnection;
 import io.penstock.accountservice.sync.SystemConnections;
-import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.support.observe.Audience;
 import io.penstock.support.observe.GaugeSource;
 import io.penstock.support.observe.Gauges;
 import io.penstock.support.sql.Sql;
+import io.penstock.support.sql.Transaction;
 import jakarta.enterprise.inject.Produces;
 import jakarta.inject.Singleton;
 

@@ -8,7 +8,7 @@ import io.penstock.accountservice.issue.ConnectionEvidence;
 import io.penstock.accountservice.replica.KeyWatch;
 import io.penstock.accountservice.sync.Reconciler;
 import io.penstock.accountservice.sync.SystemConnections;
-import io.penstock.accountservice.transaction.Transaction;
+import io.penstock.support.sql.Transaction;
 import io.quarkus.runtime.StartupEvent;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;

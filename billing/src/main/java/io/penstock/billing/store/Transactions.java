@@ -1,7 +1,7 @@
 package io.penstock.billing.store;
 
 import io.penstock.support.sql.Sql;
-import io.quarkus.narayana.jta.QuarkusTransaction;
+import io.penstock.support.sql.Transaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.function.Supplier;
 
@@ -19,7 +19,7 @@ public class Transactions {
 
     /** Sees the rows of one organisation. */
     public <T> T tenant(String orgId, Supplier<T> work) {
-        return run("app.org_id", orgId, work);
+        return Transaction.call(sql, work, "app.org_id", orgId);
     }
 
     /** As {@link #tenant}, holding the organisation's lock. */
@@ -32,33 +32,22 @@ public class Transactions {
 
     /** Sees all rows: for background work and staff. */
     public <T> T worker(Supplier<T> work) {
-        return run("app.worker", "on", work);
+        return Transaction.call(sql, work, "app.worker", "on");
     }
 
     /** Lets one query of the current transaction see all rows. The query must reveal only what the tenant may know. */
     public <T> T acrossTenants(Supplier<T> query) {
         String before = sql.first("select current_setting('app.worker', true)", row -> row.getString(1))
                 .orElse("");
-        set("app.worker", "on");
+        sql.set("app.worker", "on");
         // A failed query aborts the transaction, which ends the setting too.
         T result = query.get();
-        set("app.worker", before);
+        sql.set("app.worker", before);
         return result;
     }
 
     /** Serialises an organisation's changes until the current transaction ends. Take it before reading their basis. */
     public void lock(String orgId) {
         sql.lock(orgId);
-    }
-
-    private <T> T run(String setting, String value, Supplier<T> work) {
-        return QuarkusTransaction.requiringNew().call(() -> {
-            set(setting, value);
-            return work.get();
-        });
-    }
-
-    private void set(String setting, String value) {
-        sql.execute("select set_config(?, ?, true)", setting, value);
     }
 }

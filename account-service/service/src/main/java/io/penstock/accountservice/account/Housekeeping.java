@@ -3,7 +3,7 @@ package io.penstock.accountservice.account;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.Groups;
-import io.penstock.accountservice.transaction.Transaction;
+import io.penstock.support.sql.Transaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Instant;

@@ -10,7 +10,7 @@ import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.Locks;
 import io.penstock.accountservice.store.RevocationEvent;
 import io.penstock.accountservice.store.Revocations;
-import io.penstock.accountservice.transaction.Transaction;
+import io.penstock.support.sql.Transaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -9,7 +9,7 @@ import io.penstock.accountservice.store.AccountState;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.SyncState;
 import io.penstock.accountservice.sync.Pushes;
-import io.penstock.accountservice.transaction.Transaction;
+import io.penstock.support.sql.Transaction;
 import io.penstock.support.web.CurrentStatement;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;

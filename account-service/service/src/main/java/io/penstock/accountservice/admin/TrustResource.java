@@ -4,7 +4,7 @@ import io.penstock.accountservice.operator.BootstrapFiles;
 import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.statement.CalledByAnyone;
 import io.penstock.accountservice.store.OperatorEntity;
-import io.penstock.accountservice.transaction.Transaction;
+import io.penstock.support.sql.Transaction;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;

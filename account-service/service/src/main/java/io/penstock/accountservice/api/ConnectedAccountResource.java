@@ -5,7 +5,7 @@ import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.Issuances;
 import io.penstock.accountservice.sync.SystemConnection;
 import io.penstock.accountservice.sync.SystemConnections;
-import io.penstock.accountservice.transaction.Transaction;
+import io.penstock.support.sql.Transaction;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;

@@ -8,7 +8,7 @@ import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.GroupEntity;
 import io.penstock.accountservice.store.Groups;
 import io.penstock.accountservice.store.Revocations;
-import io.penstock.accountservice.transaction.Transaction;
+import io.penstock.support.sql.Transaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 

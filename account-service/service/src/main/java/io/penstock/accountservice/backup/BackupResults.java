@@ -2,12 +2,12 @@ package io.penstock.accountservice.backup;
 
 import io.penstock.accountservice.audit.AuditLog;
 import io.penstock.accountservice.operator.MeteringAccount;
-import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.statement.Statement;
 import io.penstock.support.observe.GaugeSource;
 import io.penstock.support.observe.Gauges;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
+import io.penstock.support.sql.Transaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.util.Map;

@@ -1,9 +1,9 @@
 package io.penstock.accountservice.changes;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
+import io.penstock.support.sql.Transaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.penstock.accountservice.issue;
 
 import io.penstock.accountservice.config.ServiceConfig;
 import io.penstock.accountservice.custody.KeyRef;
-import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
+import io.penstock.support.sql.Transaction;
 import jakarta.enterprise.context.ApplicationScoped;
 
 /**

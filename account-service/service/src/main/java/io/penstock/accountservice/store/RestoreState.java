@@ -1,8 +1,8 @@
 package io.penstock.accountservice.store;
 
-import io.penstock.accountservice.transaction.Transaction;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
+import io.penstock.support.sql.Transaction;
 import jakarta.enterprise.context.ApplicationScoped;
 
 /** Whether the installation is being restored from a backup and still lacks its streams. */

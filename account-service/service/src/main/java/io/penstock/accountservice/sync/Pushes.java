@@ -2,7 +2,7 @@ package io.penstock.accountservice.sync;
 
 import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.store.OperatorEntity;
-import io.penstock.accountservice.transaction.Transaction;
+import io.penstock.support.sql.Transaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.penstock.controlplane.platform.tenancy;
 
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.sql.Sql;
-import io.quarkus.narayana.jta.QuarkusTransaction;
+import io.penstock.support.sql.Transaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
 import java.util.List;
@@ -52,7 +52,7 @@ public class Tenancy {
     public <T> T onResource(Principal who, String id, Function<Scope, T> work) {
         return transaction("", who.userId(), who.sub(), "", () -> {
             Scope scope = find(who, id);
-            set("app.org_id", scope.orgId());
+            sql.set("app.org_id", scope.orgId());
             return work.apply(scope);
         });
     }
@@ -73,9 +73,9 @@ public class Tenancy {
     /** For the holder of a secret: `organizationOf` sees the one row whose hash this is, `work` then that organisation. */
     public <T> Optional<T> bySecret(String hash, Supplier<Optional<String>> organizationOf, Function<String, T> work) {
         return transaction("", "", "", "", () -> {
-            set("app.secret_hash", hash);
+            sql.set("app.secret_hash", hash);
             Optional<String> organization = organizationOf.get();
-            organization.ifPresent(org -> set("app.org_id", org));
+            organization.ifPresent(org -> sql.set("app.org_id", org));
             return organization.map(work);
         });
     }
@@ -83,14 +83,14 @@ public class Tenancy {
     /** Where no organisation is concerned: sees only the rows that belong to this hash. */
     public <T> T holding(String hash, Supplier<T> work) {
         return transaction("", "", "", "", () -> {
-            set("app.secret_hash", hash);
+            sql.set("app.secret_hash", hash);
             return work.get();
         });
     }
 
     /** Within a transaction: opens the rows that belong to this hash, in the place of those of an earlier one. */
     public void present(String hash) {
-        set("app.secret_hash", hash);
+        sql.set("app.secret_hash", hash);
     }
 
     /** One query: where the object is, and each role of `who` there. Without any role one row without a role comes. */
@@ -142,24 +142,16 @@ public class Tenancy {
     /** Opens the staff audit log, nothing else. */
     public <T> T staff(Supplier<T> work) {
         return transaction("", "", "", "", () -> {
-            set("app.staff", "on");
+            sql.set("app.staff", "on");
             return work.get();
         });
     }
 
     private <T> T transaction(String orgId, String userId, String sub, String worker, Supplier<T> work) {
+        String[] settings = {"app.org_id", orgId, "app.user_id", userId, "app.user_sub", sub, "app.worker", worker};
         for (int attempt = 1; ; attempt++) {
             try {
-                return QuarkusTransaction.requiringNew().call(() -> {
-                    sql.execute(
-                            "select set_config('app.org_id', ?, true), set_config('app.user_id', ?, true),"
-                                    + " set_config('app.user_sub', ?, true), set_config('app.worker', ?, true)",
-                            orgId,
-                            userId,
-                            sub,
-                            worker);
-                    return work.get();
-                });
+                return Transaction.call(sql, work, settings);
             } catch (RuntimeException failure) {
                 if (attempt == ATTEMPTS || !DatabaseFailures.undone(failure)) {
                     throw DatabaseFailures.translated(failure);
@@ -168,10 +160,5 @@ public class Tenancy {
                 LockSupport.parkNanos(attempt * GAP.toNanos());
             }
         }
-    }
-
-    private void set(String name, String value) {
-        // Sql flushes first, so pending changes are written under the settings with which they were made.
-        sql.execute("select set_config(?, ?, true)", name, value);
     }
 }

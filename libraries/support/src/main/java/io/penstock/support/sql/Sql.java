@@ -13,6 +13,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -96,6 +97,15 @@ public class Sql {
     /** Waits for the advisory lock of this name and holds it until the transaction ends. */
     public void lock(String name) {
         execute("select pg_advisory_xact_lock(hashtextextended(?, 0))", name);
+    }
+
+    /**
+     * Changes settings until the transaction ends, in one statement. Pending entity changes are written first, under
+     * the settings with which they were made.
+     */
+    public void set(String... namesAndValues) {
+        List<String> calls = Collections.nCopies(namesAndValues.length / 2, "set_config(?, ?, true)");
+        execute("select " + String.join(", ", calls), (Object[]) namesAndValues);
     }
 
     /** Gives access to the connection, for example for a batch. */

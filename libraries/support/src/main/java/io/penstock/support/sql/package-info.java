@@ -1,2 +1,2 @@
-/** SQL for what entities do badly. */
+/** Transactions, and SQL for what entities do badly. */
 package io.penstock.support.sql;

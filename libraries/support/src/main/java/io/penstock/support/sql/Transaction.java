@@ -1,8 +1,9 @@
-package io.penstock.accountservice.transaction;
+package io.penstock.support.sql;
 
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 
 /**
  * Starts every transaction. Any exception rolls it back, and a checked one is wrapped in an unchecked one. Except with
@@ -13,6 +14,14 @@ public final class Transaction {
 
     public static <T> T call(Callable<T> work) {
         return QuarkusTransaction.requiringNew().call(work);
+    }
+
+    /** @param settings names and values for row-level security, which the first statement sets */
+    public static <T> T call(Sql sql, Supplier<T> work, String... settings) {
+        return call(() -> {
+            sql.set(settings);
+            return work.get();
+        });
     }
 
     public static void run(Runnable work) {
