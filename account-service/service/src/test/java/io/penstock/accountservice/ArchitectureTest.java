@@ -36,6 +36,15 @@ class ArchitectureTest {
                 .check(CLASSES);
     }
 
+    @Test
+    void transactionsStartInTheSupportLibrary() {
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching(".*\\.(QuarkusTransaction|Transactional)")
+                .check(CLASSES);
+    }
+
     /** Quarkus also injects a field that has only a qualifier, such as ConfigProperty. */
     @Test
     void noFieldIsInjected() {
