@@ -3,6 +3,7 @@ package io.penstock.jetstream.stream;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.stream.PublishCommand.Progress;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayDeque;
@@ -130,26 +131,26 @@ public final class ForwardedPublishes {
         }
     }
 
-    /** Whether a direct publish goes on now. Otherwise it is held, or dropped because its forwarded copy came first. */
-    boolean passes(PublishCommand command) {
+    /** Lets a direct publish pass, holds it, or drops it because its forwarded copy came first. */
+    Progress admit(PublishCommand command) {
         if (regional) {
             if (holding()) {
                 held.add(command);
             }
-            return !holding();
+            return holding() ? Progress.WAIT : Progress.PASS;
         }
         Mark mark = Mark.of(command);
         if (!counts(mark, 1)) {
             command.drop();
-            return false;
+            return Progress.DONE;
         }
         // The source forwards all of an atomic batch but its first message, which must be here before the others.
         if (!holding() || (command.batch() != null && command.batch().sequence() <= 1)) {
-            return true;
+            return Progress.PASS;
         }
         held.add(command);
         heldByMark.computeIfAbsent(mark, _ -> new ArrayDeque<>(1)).add(command);
-        return false;
+        return Progress.WAIT;
     }
 
     /** Whether a forwarded publish is new here. If its direct copy is held, that one runs in its place. */

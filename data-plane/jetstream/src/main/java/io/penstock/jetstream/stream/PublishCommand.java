@@ -34,9 +34,34 @@ import java.util.function.Consumer;
  */
 public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedPublish {
 
+    /** The stages of the {@link PublishPipeline}, in order. Only the last one can run more than once. */
+    enum Stage {
+        ARRIVAL,
+        SCHEMA,
+        PREVIEW,
+        QUOTA,
+        STORE;
+
+        Stage next() {
+            return switch (this) {
+                case ARRIVAL -> SCHEMA;
+                case SCHEMA -> PREVIEW;
+                case PREVIEW -> QUOTA;
+                case QUOTA, STORE -> STORE;
+            };
+        }
+    }
+
+    /** A stage's answer: the command goes on now, is held and run again later, or has left the pipeline. */
+    enum Progress {
+        PASS,
+        WAIT,
+        DONE
+    }
+
     private final StreamWriter stream;
 
-    /** The first stage of the pipeline on the loop. */
+    /** Runs the command in the pipeline, on the loop. */
     private final Consumer<PublishCommand> intake;
 
     /** By the steady clock. */
@@ -60,11 +85,10 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
     /** Set by an early stage of the pipeline. The last stage answers with it, so that batches see refusals in order. */
     private ApiError refusal;
 
-    /** Owned by the loop, as {@link #early}. */
-    private boolean met;
+    /** The stage that runs next. Owned by the loop, as {@link #early}. */
+    private Stage stage = Stage.ARRIVAL;
 
     private boolean early;
-    private boolean gated;
 
     /** Null unless the message is traced. */
     private final StreamTrace trace;
@@ -182,7 +206,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         if (producer == null) {
             return;
         }
-        String problem = batch != null || fast != null ? "a batch cannot have them" : producer.problem();
+        String problem = inBatch() ? "a batch cannot have them" : producer.problem();
         if (problem != null) {
             refuse(OwnError.PRODUCER_INVALID.of("invalid producer headers: " + problem));
         } else if (!stream.group().clusterKnowsSchemas()) {
@@ -227,18 +251,16 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         }
     }
 
-    /** Whether its stream sees it for the first time; true once. */
-    boolean met() {
-        boolean first = !met;
-        met = true;
-        return first;
+    Stage stage() {
+        return stage;
     }
 
-    /** Whether it has yet to pass the schema gate; true at most once. */
-    boolean entersGate() {
-        boolean first = !gated && verdict == StreamQuota.Verdict.OPEN;
-        gated = true;
-        return first;
+    void resumeAt(Stage next) {
+        stage = next;
+    }
+
+    boolean inBatch() {
+        return batch != null || fast != null;
     }
 
     @Override
@@ -289,8 +311,8 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
     }
 
     /** A part of a batch has no outcome of its own, so its trace only shows that it arrived. */
-    void traceArrival() {
-        if (trace != null) {
+    void traceBatchPart() {
+        if (trace != null && inBatch()) {
             trace.taken(subject, false);
         }
     }
@@ -370,12 +392,10 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim, GatedP
         return record.length + growth + StreamWriter.STORING_OVERHEAD;
     }
 
-    /** An increment takes over headers of its counter's last message, so it counts for that message too. Once is enough. */
+    /** An increment takes over headers of its counter's last message, so it counts for that message too. Call once. */
     void countLastMessage() {
-        if (growth == 0) {
-            growth = (int) Math.min(Counter.MAX_GROWTH_BYTES, CounterUpdates.lastSize(stream.machine(), subject));
-            stream.ingest().grow(growth);
-        }
+        growth = (int) Math.min(Counter.MAX_GROWTH_BYTES, CounterUpdates.lastSize(stream.machine(), subject));
+        stream.ingest().grow(growth);
     }
 
     @Override

@@ -11,6 +11,8 @@ import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.schedule.Schedule;
+import io.penstock.jetstream.stream.PublishCommand.Progress;
+import io.penstock.jetstream.stream.PublishCommand.Stage;
 import io.penstock.jetstream.stream.schema.SchemaGate;
 import io.penstock.jetstream.stream.usage.Ingest;
 import io.penstock.protocol.binary.ByteReader;
@@ -23,8 +25,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Takes what is published to one stream through its stages: ingest bound, duplicates of a move, schemas, pooled quota,
- * batches, limits, and then the {@link StreamWriter}. Owned by the loop, but for {@link #receive}.
+ * Takes what is published to one stream through the ingest bound and each {@link Stage} to the {@link StreamWriter}.
+ * Owned by the loop, but for {@link #receive}.
  */
 final class PublishPipeline {
 
@@ -88,11 +90,49 @@ final class PublishPipeline {
         return PublishCommand.of(writer, publish, message, loop.steady());
     }
 
-    private ApiError refusal(PublishCommand command) {
-        return command.refusal() != null ? command.refusal() : PublishLimits.check(writer, command, command.cost());
+    /** Runs a command from its stage on. What precedes the loop is checked again after every wait. */
+    private void publish(PublishCommand command) {
+        command.traceBatchPart();
+        command.checkProducer();
+        if (ownership.state() == Ownership.State.DEPOSED && !command.isOnlyTraced()) {
+            giveUp(command);
+            return;
+        }
+        Progress progress = Progress.PASS;
+        while (progress == Progress.PASS) {
+            Stage stage = command.stage();
+            // Set first, because the quota may run the command again before it answers WAIT.
+            command.resumeAt(stage.next());
+            progress = switch (stage) {
+                case ARRIVAL -> command.isOnlyTraced() ? Progress.PASS : arrive(command);
+                case SCHEMA -> gate == null || gate.passes(command) ? Progress.PASS : Progress.WAIT;
+                case PREVIEW -> command.isOnlyTraced() ? preview(command) : Progress.PASS;
+                case QUOTA -> isSuperseded(command) ? miss(command) : takeQuota(command);
+                case STORE -> isSuperseded(command) ? miss(command) : store(command);
+            };
+        }
     }
 
-    private void preview(PublishCommand command) {
+    /** Drops a command of a deposed leader, and tells the publisher if no other leader can have the message. */
+    private void giveUp(PublishCommand command) {
+        command.drop();
+        // Once the next leader listens, it may have received a new message too, unless both share a queue group.
+        // The target of a move may also have received one that has waited here.
+        boolean waited = command.stage() != Stage.ARRIVAL && (command.early() || !ownership.heardElsewhere());
+        boolean onlyHere = waited || writer.account().loopContext().regional();
+        if (onlyHere || !writer.account().hasInterest(command.subject())) {
+            writer.notTaken(command.reply());
+        }
+    }
+
+    private Progress arrive(PublishCommand command) {
+        if (!ownership.heardElsewhere()) {
+            command.cameEarly();
+        }
+        return arrival == null ? Progress.PASS : arrival.admit(command);
+    }
+
+    private Progress preview(PublishCommand command) {
         ApiError refused = refusal(command);
         if (refused != null) {
             command.traceRefusal(refused);
@@ -106,67 +146,51 @@ final class PublishPipeline {
                             command.payloadOffset()));
         }
         command.drop();
+        return Progress.DONE;
     }
 
-    private void publish(PublishCommand command) {
-        if (command.batch() != null || command.fast() != null) {
-            command.traceArrival();
-        }
-        command.checkProducer();
-        if (command.isOnlyTraced()) {
-            if (passesGate(command)) {
-                preview(command);
-            }
-            return;
-        }
-        if (ownership.state() == Ownership.State.DEPOSED) {
-            command.drop();
-            // Once the next leader listens, it may have received a new message too, unless both share a queue group.
-            // The target of a move may also have received one that has waited here.
-            boolean waited = !command.met() && (command.early() || !ownership.heardElsewhere());
-            boolean onlyHere = waited || writer.account().loopContext().regional();
-            if (onlyHere || !writer.account().hasInterest(command.subject())) {
-                writer.notTaken(command.reply());
-            }
-            return;
-        }
-        if (command.met() && !passesArrival(command)) {
-            return;
-        }
-        if (!passesGate(command)) {
-            return;
-        }
-        if (remainingSubjects != null && !Interest.covers(remainingSubjects, command.subject())) {
-            // The mirror may have stopped copying while the message waited for its check.
-            command.missed();
-            return;
-        }
-        if (command.refusal() != null && command.batch() == null && command.fast() == null) {
+    /** Whether a promoted mirror has taken the subject. It may have stopped copying while the message waited. */
+    private boolean isSuperseded(PublishCommand command) {
+        return remainingSubjects != null && !Interest.covers(remainingSubjects, command.subject());
+    }
+
+    private static Progress miss(PublishCommand command) {
+        command.missed();
+        return Progress.DONE;
+    }
+
+    private Progress takeQuota(PublishCommand command) {
+        if (command.refusal() != null && !command.inBatch()) {
             // A refused message needs no room. Those of a batch queue for it all the same, to keep their order.
-            command.verdict(StreamQuota.Verdict.EXEMPT);
+            return Progress.PASS;
         }
-        if (writer.machine().config().allowMsgCounter() && command.verdict() == StreamQuota.Verdict.OPEN) {
+        if (writer.machine().config().allowMsgCounter()) {
             command.countLastMessage();
         }
-        if (!quota.passes(command)) {
-            return;
-        }
+        return quota.passes(command) ? Progress.PASS : Progress.WAIT;
+    }
+
+    /** A command that the writer cannot put into the log yet also returns to this stage. */
+    private Progress store(PublishCommand command) {
         if (command.headersLength() > 0 && writer.machine().config().allowMsgSchedules()) {
             maskUnknownZone(command);
         }
         if (ownership.moving()) {
             ownership.park(command);
-        } else if (command.batch() != null) {
+            return Progress.WAIT;
+        }
+        if (command.batch() != null) {
             batches.take(command);
         } else if (command.fast() != null) {
             fastBatches.take(command);
         } else {
             publishAlone(command);
         }
+        return Progress.DONE;
     }
 
-    private boolean passesGate(PublishCommand command) {
-        return gate == null || !command.entersGate() || gate.passes(command);
+    private ApiError refusal(PublishCommand command) {
+        return command.refusal() != null ? command.refusal() : PublishLimits.check(writer, command, command.cost());
     }
 
     void schemasChanged() {
@@ -242,14 +266,6 @@ final class PublishPipeline {
         }
     }
 
-    /** See {@link ForwardedPublishes#passes}. */
-    private boolean passesArrival(PublishCommand command) {
-        if (!ownership.heardElsewhere()) {
-            command.cameEarly();
-        }
-        return arrival == null || arrival.passes(command);
-    }
-
     /** See {@link StreamLeader#arrived}. */
     void arrived(boolean imported) {
         if (arrival == null) {
@@ -282,7 +298,7 @@ final class PublishPipeline {
     }
 
     private void takePassedOn(PublishCommand command) {
-        command.met();
+        command.resumeAt(Stage.SCHEMA);
         if (!writer.ingest().admit(command.cost())) {
             writer.replies().overloaded(command.reply());
         } else if (Interest.covers(writer.machine().config().subjects(), command.subject())) {
@@ -341,8 +357,7 @@ final class PublishPipeline {
         PublishCommand command =
                 command(new ForwardedPublishes.Passed(entry.latin(), null, entry.block(), entry.block()));
         // The former leader has checked the schema and answered. The message needs its quota again.
-        command.met();
-        command.entersGate();
+        command.resumeAt(Stage.QUOTA);
         writer.ingest().force(command.cost());
         publish(command);
     }
