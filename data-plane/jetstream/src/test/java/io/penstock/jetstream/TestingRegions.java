@@ -15,6 +15,7 @@ import io.penstock.jetstream.api.catalog.StandaloneCatalog;
 import io.penstock.jetstream.api.catalog.StandaloneStreams;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.group.CheckpointParts;
+import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.group.GroupApplier;
 import io.penstock.jetstream.group.GroupName;
 import io.penstock.jetstream.host.GroupHosts;
@@ -85,6 +86,7 @@ final class TestingRegions {
         final String name;
         final Client a;
         GroupHosts hosts;
+        DiskSpace room = DiskSpace.ENOUGH;
         private final TestingDisk disk = new TestingDisk();
         final TestingLoops loops = new TestingLoops(loop, 1);
         private final TestingLog log = new TestingLog(loops.all().get(1));
@@ -110,6 +112,11 @@ final class TestingRegions {
 
                 @Override
                 public void remove(Checkpointed part) {}
+
+                @Override
+                public DiskSpace room() {
+                    return room;
+                }
             });
             group.start();
             loop.runAll();
