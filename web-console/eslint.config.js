@@ -7,7 +7,6 @@ export default tseslint.config(
   reactHooks.configs.flat.recommended,
   {
     rules: {
-      'max-lines': ['error', { max: 400, skipBlankLines: true, skipComments: true }],
       'no-console': 'error',
       eqeqeq: ['error', 'always', { null: 'ignore' }],
       // Secrets must not outlive the page, and preferences have one door: lib/prefs.ts.

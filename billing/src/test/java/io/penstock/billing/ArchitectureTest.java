@@ -5,20 +5,16 @@ import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nam
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import jakarta.inject.Inject;
 import jakarta.inject.Qualifier;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
     private static final String ROOT = "io.penstock.billing";
-    private static final int MAX_FILES_PER_PACKAGE = 32;
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages(ROOT);
@@ -54,14 +50,5 @@ class ArchitectureTest {
                 .orShould()
                 .beMetaAnnotatedWith(Qualifier.class)
                 .check(CLASSES);
-    }
-
-    @Test
-    void packagesAreSmall() {
-        assertThat(CLASSES.stream()
-                        .filter(JavaClass::isTopLevelClass)
-                        .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting())))
-                .isNotEmpty()
-                .allSatisfy((name, files) -> assertThat(files).as(name).isLessThanOrEqualTo(MAX_FILES_PER_PACKAGE));
     }
 }

@@ -7,7 +7,6 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import io.penstock.controlplane.testing.MainClasses;
 import jakarta.inject.Inject;
@@ -16,13 +15,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
     private static final String ROOT = "io.penstock.controlplane";
-    private static final int MAX_FILES_PER_PACKAGE = 32;
     private static final JavaClasses CLASSES = MainClasses.ALL;
 
     /** The areas, lowest first. Each may use those before it. */
@@ -91,15 +88,6 @@ class ArchitectureTest {
                 .orShould()
                 .beMetaAnnotatedWith(Qualifier.class)
                 .check(CLASSES);
-    }
-
-    @Test
-    void packagesAreSmall() {
-        assertThat(CLASSES.stream()
-                        .filter(JavaClass::isTopLevelClass)
-                        .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting())))
-                .isNotEmpty()
-                .allSatisfy((name, files) -> assertThat(files).as(name).isLessThanOrEqualTo(MAX_FILES_PER_PACKAGE));
     }
 
     /** Without a tag, no suite would run such a test. */

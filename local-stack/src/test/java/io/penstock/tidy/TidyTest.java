@@ -11,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -21,11 +20,7 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Rules of the house that no other gate checks, over every source file of the repository. */
 class TidyTest {
-    /** Lines; a file above it has more than one job. */
-    private static final int MAX_FILE_LINES = 600;
-
-    /** Files above it that wait to be parted, with the most lines they may have: the list and its numbers only shrink. */
-    private static final Map<String, Integer> TO_BE_PARTED = Map.of("TestingReplica.java", 762);
+    private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
 
     /** Lines from the opening to the closing brace. */
     private static final int MAX_METHOD_LINES = 80;
@@ -82,7 +77,7 @@ class TidyTest {
 
     @TestFactory
     Stream<DynamicTest> rules() throws IOException {
-        List<Source> sources = sources(Path.of("").toAbsolutePath().getParent());
+        List<Source> sources = sources(ROOT);
         assertThat(sources.size()).as("the walk finds the sources").isGreaterThan(50);
         Stream<DynamicTest> patterns = RULES.stream()
                 .map(rule -> DynamicTest.dynamicTest(
@@ -92,7 +87,8 @@ class TidyTest {
                                 .isEmpty()));
         Stream<DynamicTest> lengths = Stream.of(
                 DynamicTest.dynamicTest(
-                        "no long files", () -> assertThat(longFiles(sources)).isEmpty()),
+                        "no large files or packages",
+                        () -> assertThat(sizeBreaches(sources)).isEmpty()),
                 DynamicTest.dynamicTest(
                         "no long methods",
                         () -> assertThat(longMethods(sources)).isEmpty()));
@@ -117,18 +113,12 @@ class TidyTest {
         return found;
     }
 
-    private static List<String> longFiles(List<Source> sources) {
-        List<String> found = new ArrayList<>();
-        for (Source source : sources) {
-            if (Set.of("java", "ts", "tsx").contains(ending(source.path())) && !generated(source)) {
-                int lines = source.lines().size();
-                int most = TO_BE_PARTED.getOrDefault(source.path().getFileName().toString(), MAX_FILE_LINES);
-                if (lines > most) {
-                    found.add(source.path() + ": " + lines + " lines");
-                }
-            }
-        }
-        return found;
+    private static List<String> sizeBreaches(List<Source> sources) throws IOException {
+        SizeLimits limits = new SizeLimits();
+        sources.stream()
+                .filter(source -> !generated(source))
+                .forEach(source -> limits.add(ROOT.relativize(source.path()).toString(), source.lines()));
+        return limits.breaches(Files.readAllLines(ROOT.resolve(SizeLimits.EXCEPTIONS)));
     }
 
     /** By indentation, which the formatter guarantees: a member starts at four spaces and ends with a brace there. */

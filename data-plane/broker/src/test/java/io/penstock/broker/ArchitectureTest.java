@@ -2,20 +2,15 @@ package io.penstock.broker;
 
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
     private static final String ROOT = "io.penstock.broker";
-    private static final int MAX_FILES = 32;
 
     /** A package may use the packages of the layers after its own. */
     private static final List<List<String>> LAYERS = List.of(
@@ -66,16 +61,6 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage(layered)
                 .check(CLASSES);
-    }
-
-    @Test
-    void noPackageHasMoreThan32Files() {
-        Map<String, Long> files = CLASSES.stream()
-                .filter(JavaClass::isTopLevelClass)
-                .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
-        assertThat(files)
-                .containsKey(ROOT)
-                .allSatisfy((name, count) -> assertThat(count).as(name).isLessThanOrEqualTo(MAX_FILES));
     }
 
     private static String[] packages(List<String> names) {

@@ -7,12 +7,10 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.Map;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
     private static final String ROOT = "io.penstock.connectors";
-    private static final int MAX_FILES_PER_PACKAGE = 32;
     private static final Map<String, Integer> LEVELS =
             Map.of("spi", 0, "stream", 1, "kafka", 2, "rabbitmq", 2, "webhook", 2, "runner", 3, "worker", 4);
     private static final JavaClasses CLASSES = new ClassFileImporter()
@@ -28,14 +26,6 @@ class ArchitectureTest {
                         .equals(use.getOriginClass().getPackageName()))
                 .isNotEmpty()
                 .allMatch(use -> level(use.getTargetClass()) < level(use.getOriginClass()));
-    }
-
-    @Test
-    void packagesAreSmall() {
-        assertThat(CLASSES.stream()
-                        .filter(JavaClass::isTopLevelClass)
-                        .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting())))
-                .allSatisfy((name, files) -> assertThat(files).as(name).isLessThanOrEqualTo(MAX_FILES_PER_PACKAGE));
     }
 
     private static int level(JavaClass type) {

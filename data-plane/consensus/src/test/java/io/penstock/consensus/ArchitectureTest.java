@@ -9,10 +9,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
@@ -68,13 +66,5 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage("com.alipay..", "java.time..", "java.io..", "java.nio..", ROOT + ".link")
                 .check(CLASSES);
-    }
-
-    @Test
-    void aPackageHasAtMost32Files() {
-        Map<String, Long> files = CLASSES.stream()
-                .filter(JavaClass::isTopLevelClass)
-                .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
-        assertThat(files).allSatisfy((name, count) -> assertThat(count).as(name).isLessThanOrEqualTo(32));
     }
 }

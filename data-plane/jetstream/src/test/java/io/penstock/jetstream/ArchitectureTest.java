@@ -10,14 +10,11 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.penstock.consensus.GroupLoop;
 import java.time.Clock;
 import java.util.List;
-import java.util.Map;
 import java.util.Random;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
     private static final String ROOT = "io.penstock.jetstream";
-    private static final int MOST_FILES = 32;
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .importUrl(JetStream.class.getProtectionDomain().getCodeSource().getLocation());
 
@@ -97,15 +94,5 @@ class ArchitectureTest {
                 .orShould()
                 .callMethod(System.class, "currentTimeMillis")
                 .check(CLASSES);
-    }
-
-    @Test
-    void packagesStaySmall() {
-        Map<String, Long> files = CLASSES.stream()
-                .filter(JavaClass::isTopLevelClass)
-                .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
-        assertThat(files)
-                .isNotEmpty()
-                .allSatisfy((name, count) -> assertThat(count).as(name).isLessThanOrEqualTo(MOST_FILES));
     }
 }

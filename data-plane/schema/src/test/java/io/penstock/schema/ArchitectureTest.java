@@ -7,13 +7,10 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.Arrays;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
-    private static final int MAX_FILES = 32;
-
     /** Top first: a package uses only those after it. */
     private static final String[] LAYERS = Stream.of(
                     ".registry", ".prototext", ".check", ".json", ".pattern", ".avro", ".protobuf", ".format", "")
@@ -24,12 +21,8 @@ class ArchitectureTest {
             .importUrl(Bundle.class.getProtectionDomain().getCodeSource().getLocation());
 
     @Test
-    void packagesAreSmallAndUseOnlyThoseBelowThem() {
-        assertThat(CLASSES.stream()
-                        .filter(JavaClass::isTopLevelClass)
-                        .collect(Collectors.groupingBy(JavaClass::getPackageName)))
-                .containsOnlyKeys(LAYERS)
-                .allSatisfy((_, files) -> assertThat(files).hasSizeLessThanOrEqualTo(MAX_FILES));
+    void packagesUseOnlyThoseBelowThem() {
+        assertThat(CLASSES.stream().map(JavaClass::getPackageName)).containsOnly(LAYERS);
         for (int i = 1; i < LAYERS.length; i++) {
             noClasses()
                     .that()

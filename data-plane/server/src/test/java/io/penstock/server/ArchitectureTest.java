@@ -17,8 +17,6 @@ import org.junit.jupiter.api.Test;
 
 /** The layers of this module, and the direction between all modules that make up a node. */
 class ArchitectureTest {
-    private static final int MOST_FILES = 32;
-
     /** The modules that each module may use. */
     private static final Map<String, Set<String>> USES = Map.of(
             "protocol", Set.of(),
@@ -91,12 +89,6 @@ class ArchitectureTest {
                     .resideInAnyPackage(List.of(packages).subList(0, i).toArray(String[]::new))
                     .check(CLASSES);
         }
-    }
-
-    @Test
-    void packagesStaySmall() {
-        assertThat(filesByPackage())
-                .allSatisfy((name, files) -> assertThat(files).as(name).isLessThanOrEqualTo(MOST_FILES));
     }
 
     /** Loading the library elsewhere would slow every start. */

@@ -2,19 +2,14 @@ package io.penstock.storage;
 
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static org.assertj.core.api.Assertions.assertThat;
 
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.util.List;
-import java.util.Map;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {
     private static final String ROOT = "io.penstock.storage";
-    private static final int MOST_FILES = 32;
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .importUrl(StreamStore.class.getProtectionDomain().getCodeSource().getLocation());
 
@@ -46,15 +41,5 @@ class ArchitectureTest {
                 .whereLayer("subject")
                 .mayOnlyBeAccessedByLayers("store", "file", "block")
                 .check(CLASSES);
-    }
-
-    @Test
-    void packagesStaySmall() {
-        Map<String, Long> files = CLASSES.stream()
-                .filter(JavaClass::isTopLevelClass)
-                .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
-        assertThat(files)
-                .isNotEmpty()
-                .allSatisfy((name, count) -> assertThat(count).as(name).isLessThanOrEqualTo(MOST_FILES));
     }
 }
