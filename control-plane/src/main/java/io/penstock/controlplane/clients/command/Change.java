@@ -84,6 +84,17 @@ public final class Change<T> {
         return this;
     }
 
+    /** As {@link #then}, but the transaction still stores the answer, so a repeat never runs the step again. */
+    public Change<T> afterCommit(Consumer<T> step) {
+        Work<T> inner = work;
+        work = (earlier, beforeCommit) -> {
+            Outcome<T> outcome = inner.apply(earlier, beforeCommit);
+            step.accept(outcome.after());
+            return outcome;
+        };
+        return this;
+    }
+
     public RestResponse<T> ok() {
         return answer(result -> Answer.of(200, result));
     }

@@ -17,6 +17,7 @@ import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.support.web.Etags;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jboss.resteasy.reactive.RestResponse;
 
@@ -50,17 +51,25 @@ public class Commands {
      * operation's permission again, and stores the audit event and the answer. Its plan is {@link #rolledBack}.
      */
     public <T> Change<T> inTransaction(String id, Function<Scope, Outcome<T>> work) {
-        return new Change<T>(
-                        this,
-                        (_, beforeCommit) -> tenancy.onResource(request.principal(), id, scope -> {
-                            Outcome<T> outcome = work.apply(request.authorize(scope));
-                            outcome.events()
-                                    .forEach(event ->
-                                            audit.success(scope, event.action(), event.resource(), event.details()));
-                            beforeCommit.accept(outcome.after());
-                            return outcome;
-                        }))
+        return new Change<T>(this, (_, beforeCommit) -> transaction(id, work, beforeCommit))
                 .plan(() -> rolledBack(id, work));
+    }
+
+    /** Runs one transaction of a larger change now, with its permission and audit events. It stores no answer. */
+    public <T> T commit(String id, Function<Scope, Outcome<T>> work) {
+        return transaction(id, work, _ -> {}).after();
+    }
+
+    private <T> Outcome<T> transaction(String id, Function<Scope, Outcome<T>> work, Consumer<T> beforeCommit) {
+        if (request.dryRun()) {
+            throw new IllegalStateException("a dry run must not commit");
+        }
+        return tenancy.onResource(request.principal(), id, scope -> {
+            Outcome<T> outcome = work.apply(request.authorize(scope));
+            outcome.events().forEach(event -> audit.success(scope, event.action(), event.resource(), event.details()));
+            beforeCommit.accept(outcome.after());
+            return outcome;
+        });
     }
 
     /** As {@link #inTransaction}, for an id that must be an organisation's. */
@@ -112,8 +121,11 @@ public class Commands {
         }
         Function<Optional<Instant>, Answer<R>> work = earlier -> {
             AtomicReference<Answer<R>> settled = new AtomicReference<>();
-            Outcome<T> outcome =
-                    change.work.apply(earlier, result -> settled.set(settle(change, answer.apply(result))));
+            Outcome<T> outcome = change.work.apply(earlier, result -> {
+                if (change.key != Change.Key.IGNORED) {
+                    settled.set(idempotency.settle(answer.apply(result)));
+                }
+            });
             return settled.get() != null ? settled.get() : answer.apply(outcome.after());
         };
         return switch (change.key) {
@@ -121,10 +133,6 @@ public class Commands {
             case OPTIONAL -> idempotency.onceResuming(change.body, work);
             case REQUIRED -> idempotency.onceRequired(change.body, () -> work.apply(Optional.empty()));
         };
-    }
-
-    private <R> Answer<R> settle(Change<?> change, Answer<R> answer) {
-        return change.key == Change.Key.IGNORED ? answer : idempotency.settle(answer);
     }
 
     @SuppressWarnings("unchecked") // The plan stands in for the declared result, and is written by its own class.

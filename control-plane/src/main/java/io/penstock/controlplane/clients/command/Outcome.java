@@ -44,7 +44,7 @@ public record Outcome<T>(
         return new Outcome<>(before, after, affected, warnings, end, events);
     }
 
-    /** Adds an audit event, which is written only if this outcome reaches {@link Commands#inTransaction}. */
+    /** Adds an audit event, which is written only if this outcome reaches a transaction of {@link Commands}. */
     public Outcome<T> audited(String action, String resource, Map<String, ?> details) {
         List<Event> all = new ArrayList<>(events);
         all.add(new Event(action, resource, details));
