@@ -1,10 +1,11 @@
 package io.penstock.controlplane.people.sso;
 
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Role;
 import io.penstock.controlplane.platform.tenancy.Scope;
@@ -39,7 +40,7 @@ public class SignInPolicyResource {
     private final RequestInfo request;
     private final Tenancy tenancy;
     private final SignInSettings settings;
-    private final Audit audit;
+    private final Commands commands;
 
     /** The policy as it is shown. */
     @Schema
@@ -60,11 +61,11 @@ public class SignInPolicyResource {
             @NotNull(message = "true or false") Boolean requireSso,
             @NotNull(message = "true or false") Boolean requireSecondFactor) {}
 
-    SignInPolicyResource(RequestInfo request, Tenancy tenancy, SignInSettings settings, Audit audit) {
+    SignInPolicyResource(RequestInfo request, Tenancy tenancy, SignInSettings settings, Commands commands) {
         this.request = request;
         this.tenancy = tenancy;
         this.settings = settings;
-        this.audit = audit;
+        this.commands = commands;
     }
 
     @GET
@@ -86,24 +87,29 @@ public class SignInPolicyResource {
     public RestResponse<SignInPolicy> put(
             @PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, Body<SignInPolicyPut> body) {
         SignInPolicyPut form = body.read();
-        return Etags.ok(tenancy.onOrganization(request.principal(), org, scope -> {
-            SignInSettings.Row row = settings.lock(scope);
-            row.refuseWhileLeased();
-            SignInRules present = row.rules();
-            Etags.check(ifMatch, view(present).etag());
-            SignInRules wanted =
-                    new SignInRules(org, present.ssoSince(), form.requireSso(), form.requireSecondFactor());
-            refuseLockOut(scope, wanted);
-            if (!wanted.equals(present)) {
-                settings.saveRules(wanted);
-                audit.success(
-                        scope,
-                        "sign_in_policy.updated",
-                        "/v1/orgs/" + org + "/sign-in-policy",
-                        Map.of("require_sso", form.requireSso(), "require_second_factor", form.requireSecondFactor()));
-            }
-            return view(wanted);
-        }));
+        return commands.inOrganization(org, scope -> {
+                    SignInSettings.Row row = settings.lock(scope);
+                    row.refuseWhileLeased();
+                    SignInRules present = row.rules();
+                    Etags.check(ifMatch, view(present).etag());
+                    SignInRules wanted =
+                            new SignInRules(org, present.ssoSince(), form.requireSso(), form.requireSecondFactor());
+                    refuseLockOut(scope, wanted);
+                    if (wanted.equals(present)) {
+                        return Outcome.of(view(wanted));
+                    }
+                    settings.saveRules(wanted);
+                    return Outcome.of(view(wanted))
+                            .audited(
+                                    "sign_in_policy.updated",
+                                    "/v1/orgs/" + org + "/sign-in-policy",
+                                    Map.of(
+                                            "require_sso",
+                                            form.requireSso(),
+                                            "require_second_factor",
+                                            form.requireSecondFactor()));
+                })
+                .ok();
     }
 
     private static void refuseLockOut(Scope scope, SignInRules wanted) {

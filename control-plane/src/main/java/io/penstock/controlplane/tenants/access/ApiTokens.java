@@ -51,7 +51,7 @@ public class ApiTokens {
     }
 
     /** What a token shall be. */
-    record Wish(String name, List<String> scopes, List<String> projectIds, List<String> cidrs, Duration life) {}
+    record Settings(String name, List<String> scopes, List<String> projectIds, List<String> cidrs, Duration life) {}
 
     /** A token with its secret, which is nowhere else. */
     record Made(ApiTokenEntity token, String secret) {
@@ -61,7 +61,7 @@ public class ApiTokens {
         }
     }
 
-    Made create(Scope scope, TokenFormat.Kind kind, String ownerId, String projectId, Wish wish) {
+    Made create(Scope scope, TokenFormat.Kind kind, String ownerId, String projectId, Settings settings) {
         if (tokens.live(ownerId, clock.instant()) >= MOST) {
             throw ProblemException.of(
                     ErrorCode.STATE_CONFLICT, "It has " + MOST + " tokens already. Revoke one that is not needed.");
@@ -72,12 +72,12 @@ public class ApiTokens {
         token.orgId = scope.orgId();
         token.ownerKind = kind == TokenFormat.Kind.PERSONAL ? "user" : "service_account";
         token.ownerId = ownerId;
-        token.name = wish.name();
-        token.scopes = ApiTokenEntity.text(wish.scopes());
-        token.projectIds = ApiTokenEntity.text(checkedProjects(scope, wish.projectIds()));
-        token.cidrs = ApiTokenEntity.text(wish.cidrs());
-        token.lifeSeconds = wish.life().toSeconds();
-        token.expiresAt = now.plus(wish.life());
+        token.name = settings.name();
+        token.scopes = ApiTokenEntity.text(settings.scopes());
+        token.projectIds = ApiTokenEntity.text(checkedProjects(scope, settings.projectIds()));
+        token.cidrs = ApiTokenEntity.text(settings.cidrs());
+        token.lifeSeconds = settings.life().toSeconds();
+        token.expiresAt = now.plus(settings.life());
         token.createdAt = now;
         token.createdBy = scope.principal().userId();
         token.updatedAt = now;

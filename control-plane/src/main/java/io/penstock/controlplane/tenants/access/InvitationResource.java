@@ -1,6 +1,6 @@
 package io.penstock.controlplane.tenants.access;
 
-import io.penstock.controlplane.platform.web.Answer;
+import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
@@ -10,7 +10,6 @@ import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Public;
 import io.penstock.controlplane.platform.web.RequestInfo;
@@ -50,7 +49,7 @@ public class InvitationResource {
     private final InvitationRepository rows;
     private final Invitations invitations;
     private final Paging paging;
-    private final Idempotency idempotency;
+    private final Commands commands;
     private final Clock clock;
 
     InvitationResource(
@@ -59,14 +58,14 @@ public class InvitationResource {
             InvitationRepository rows,
             Invitations invitations,
             Paging paging,
-            Idempotency idempotency,
+            Commands commands,
             Clock clock) {
         this.request = request;
         this.tenancy = tenancy;
         this.rows = rows;
         this.invitations = invitations;
         this.paging = paging;
-        this.idempotency = idempotency;
+        this.commands = commands;
         this.clock = clock;
     }
 
@@ -165,13 +164,10 @@ public class InvitationResource {
     @Returns(status = 201)
     public RestResponse<Invitation> create(@PathParam("org") String org, Body<InvitationCreate> body) {
         InvitationCreate form = body.read();
-        return idempotency.once(body.bytes(), () -> {
-            Invitations.Sent sent =
-                    tenancy.onOrganization(request.principal(), org, scope -> invitations.create(scope, form));
-            sent.mail().run();
-            Invitation made = view(sent.row());
-            return Answer.created("/v1/invitations/", made);
-        });
+        return commands.of(() ->
+                        send(commands.commit(Tenancy.organization(org), scope -> invitations.create(scope, form))))
+                .once(body)
+                .created("/v1/invitations/");
     }
 
     @GET
@@ -191,7 +187,10 @@ public class InvitationResource {
             summary = "Send the mail again",
             description = "Makes a new link, valid for 7 days; older ones end. Once a minute, 5 times.")
     public Invitation resend(@PathParam("invitation") String id) {
-        Invitations.Sent sent = tenancy.onResource(request.principal(), id, scope -> invitations.resend(scope, id));
+        return send(commands.commit(id, scope -> invitations.resend(scope, id)));
+    }
+
+    private Invitation send(Invitations.Sent sent) {
         sent.mail().run();
         return view(sent.row());
     }
@@ -200,14 +199,13 @@ public class InvitationResource {
     @Requires(Permission.MEMBERS_WRITE)
     @Path("/invitations/{invitation}")
     @Endpoint(id = "revokeInvitation", summary = "Revoke a pending invitation")
-    public RestResponse<Void> revoke(@PathParam("invitation") String id, @HeaderParam("If-Match") String ifMatch) {
-        tenancy.onResource(request.principal(), id, scope -> {
-            InvitationEntity row = rows.locked(scope, id);
-            Etags.check(ifMatch, Etags.ofVersion(row.version));
-            invitations.revoke(scope, row);
-            return null;
-        });
-        return RestResponse.noContent();
+    public RestResponse<Object> revoke(@PathParam("invitation") String id, @HeaderParam("If-Match") String ifMatch) {
+        return commands.inTransaction(id, scope -> {
+                    InvitationEntity row = rows.locked(scope, id);
+                    Etags.check(ifMatch, Etags.ofVersion(row.version));
+                    return invitations.revoke(row);
+                })
+                .noContent();
     }
 
     @POST

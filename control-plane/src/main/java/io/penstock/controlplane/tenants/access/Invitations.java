@@ -1,5 +1,6 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Principal;
@@ -92,7 +93,7 @@ public class Invitations {
     /** A row and the mail that is to go out when its transaction has ended. */
     record Sent(InvitationEntity row, Runnable mail) {}
 
-    Sent create(Scope scope, InvitationCreate form) {
+    Outcome<Sent> create(Scope scope, InvitationCreate form) {
         Role role = RoleAssignmentResource.role(form.role());
         String project = project(scope, form.projectId());
         roles.requireMayGive(scope, role, project);
@@ -121,8 +122,8 @@ public class Invitations {
         row.expiresAt = now.plus(LIFE);
         invitations.persistAndFlush(row);
         locator.add(row.id, scope.orgId());
-        audit.success(scope, "invitation.created", resource(row), details(row));
-        return new Sent(row, mail(scope, row, token));
+        return Outcome.of(new Sent(row, mail(scope, row, token)))
+                .audited("invitation.created", resource(row), details(row));
     }
 
     private String project(Scope scope, String id) {
@@ -143,7 +144,7 @@ public class Invitations {
                 now);
     }
 
-    Sent resend(Scope scope, String id) {
+    Outcome<Sent> resend(Scope scope, String id) {
         pool.lock(scope.orgId());
         InvitationEntity row = invitations.locked(scope, id);
         requireOpen(row.state(clock.instant()), true);
@@ -167,19 +168,19 @@ public class Invitations {
         row.lastSentAt = now;
         row.expiresAt = now.plus(LIFE);
         invitations.flush();
-        audit.success(scope, "invitation.sent_again", resource(row), details(row));
-        return new Sent(row, mail(scope, row, token));
+        return Outcome.of(new Sent(row, mail(scope, row, token)))
+                .audited("invitation.sent_again", resource(row), details(row));
     }
 
-    void revoke(Scope scope, InvitationEntity row) {
+    Outcome<InvitationEntity> revoke(InvitationEntity row) {
         InvitationState state = row.state(clock.instant());
         if (state == InvitationState.REVOKED) {
-            return;
+            return Outcome.of(row);
         }
         requireOpen(state, true);
         row.state(InvitationState.REVOKED);
         invitations.flush();
-        audit.success(scope, "invitation.revoked", resource(row), details(row));
+        return Outcome.of(row).audited("invitation.revoked", resource(row), details(row));
     }
 
     public InvitationPreview preview(String token) {

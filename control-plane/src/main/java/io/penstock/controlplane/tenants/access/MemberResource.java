@@ -1,10 +1,11 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Role;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
@@ -40,16 +41,21 @@ public class MemberResource {
     private final Members members;
     private final RoleAssignments roles;
     private final Paging paging;
-    private final Audit audit;
+    private final Commands commands;
 
     MemberResource(
-            RequestInfo request, Tenancy tenancy, Members members, RoleAssignments roles, Paging paging, Audit audit) {
+            RequestInfo request,
+            Tenancy tenancy,
+            Members members,
+            RoleAssignments roles,
+            Paging paging,
+            Commands commands) {
         this.request = request;
         this.tenancy = tenancy;
         this.members = members;
         this.roles = roles;
         this.paging = paging;
-        this.audit = audit;
+        this.commands = commands;
     }
 
     /** What may be changed. */
@@ -91,11 +97,12 @@ public class MemberResource {
             @HeaderParam("If-Match") String ifMatch,
             Body<MemberPatch> body) {
         Role role = RoleAssignmentResource.role(body.read().role());
-        return Etags.ok(tenancy.onOrganization(request.principal(), org, scope -> {
-            Etags.check(ifMatch, members.get(scope, member).etag());
-            roles.replace(scope, member, role);
-            return members.get(scope, member);
-        }));
+        return commands.inOrganization(org, scope -> {
+                    Etags.check(ifMatch, members.get(scope, member).etag());
+                    roles.replace(scope, member, role);
+                    return Outcome.of(members.get(scope, member));
+                })
+                .ok();
     }
 
     /** Everybody may leave; removing somebody else is a right. */
@@ -107,22 +114,22 @@ public class MemberResource {
             summary = "Remove a member, or leave",
             description = "Needs members:write, except for oneself. Personal tokens of the person in this "
                     + "organisation end at once.")
-    public RestResponse<Void> remove(
+    public RestResponse<Object> remove(
             @PathParam("org") String org, @PathParam("member") String member, @HeaderParam("If-Match") String ifMatch) {
-        tenancy.onOrganization(request.principal(), org, scope -> {
-            if (!member.equals(scope.principal().userId()) || scope.principal().token() != null) {
-                scope.require(Permission.MEMBERS_WRITE);
-            }
-            Members.Member before = members.get(scope, member);
-            Etags.check(ifMatch, before.etag());
-            members.remove(scope, member);
-            audit.success(
-                    scope,
-                    "member.removed",
-                    "/v1/orgs/" + scope.orgId() + "/members/" + member,
-                    Map.of("email", before.email()));
-            return null;
-        });
-        return RestResponse.noContent();
+        return commands.inOrganization(org, scope -> {
+                    if (!member.equals(scope.principal().userId())
+                            || scope.principal().token() != null) {
+                        scope.require(Permission.MEMBERS_WRITE);
+                    }
+                    Members.Member before = members.get(scope, member);
+                    Etags.check(ifMatch, before.etag());
+                    members.remove(scope, member);
+                    return Outcome.of(null)
+                            .audited(
+                                    "member.removed",
+                                    "/v1/orgs/" + scope.orgId() + "/members/" + member,
+                                    Map.of("email", before.email()));
+                })
+                .noContent();
     }
 }

@@ -1,5 +1,7 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Tag;
@@ -7,7 +9,6 @@ import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Self;
@@ -37,6 +38,8 @@ import org.jboss.resteasy.reactive.RestResponse;
 @Produces("application/json")
 @RunOnVirtualThread
 public class PersonalTokenResource {
+    private static final String PATH = "/v1/me/tokens/";
+
     private final RequestInfo request;
     private final Tenancy tenancy;
     private final ApiTokenRepository rows;
@@ -44,7 +47,7 @@ public class PersonalTokenResource {
     private final TokenViews views;
     private final Organizations organizations;
     private final Paging paging;
-    private final Idempotency idempotency;
+    private final Commands commands;
 
     PersonalTokenResource(
             RequestInfo request,
@@ -54,7 +57,7 @@ public class PersonalTokenResource {
             TokenViews views,
             Organizations organizations,
             Paging paging,
-            Idempotency idempotency) {
+            Commands commands) {
         this.request = request;
         this.tenancy = tenancy;
         this.rows = rows;
@@ -62,7 +65,7 @@ public class PersonalTokenResource {
         this.views = views;
         this.organizations = organizations;
         this.paging = paging;
-        this.idempotency = idempotency;
+        this.commands = commands;
     }
 
     @GET
@@ -89,15 +92,14 @@ public class PersonalTokenResource {
     @Returns(status = 201, headers = "Location")
     public RestResponse<TokenViews.ApiTokenResult> create(Body<TokenForms.PersonalTokenCreate> body) {
         TokenForms.PersonalTokenCreate form = body.read();
-        ApiTokens.Wish wish = form.wish();
-        return idempotency.onceRequired(
-                body.bytes(),
-                () -> tenancy.onOrganization(request.principal(), form.organizationId(), scope -> {
+        ApiTokens.Settings settings = form.settings();
+        return commands.inOrganization(form.organizationId(), scope -> {
                     String owner = scope.principal().userId();
-                    ApiTokens.Made made = tokens.create(scope, TokenFormat.Kind.PERSONAL, owner, null, wish);
-                    return idempotency.settle(TokenViews.once(
-                            views.view(scope, made.token()), made.secret(), "/v1/me/tokens/" + made.token().id));
-                }));
+                    return views.withSecret(
+                            scope, tokens.create(scope, TokenFormat.Kind.PERSONAL, owner, null, settings));
+                })
+                .onceRequired(body)
+                .answer(result -> TokenViews.created(PATH, result));
     }
 
     @GET
@@ -112,14 +114,14 @@ public class PersonalTokenResource {
     @Self(sso = true)
     @Path("/{token}")
     @Endpoint(id = "revokePersonalToken", summary = "Revoke an own token")
-    public RestResponse<Void> revoke(@PathParam("token") String id, @HeaderParam("If-Match") String ifMatch) {
-        tenancy.onResource(request.principal(), id, scope -> {
-            ApiTokenEntity row = own(scope, id);
-            Etags.check(ifMatch, Etags.ofVersion(row.version));
-            tokens.revoke(scope, row);
-            return null;
-        });
-        return RestResponse.noContent();
+    public RestResponse<Object> revoke(@PathParam("token") String id, @HeaderParam("If-Match") String ifMatch) {
+        return commands.inTransaction(id, scope -> {
+                    ApiTokenEntity row = own(scope, id);
+                    Etags.check(ifMatch, Etags.ofVersion(row.version));
+                    tokens.revoke(scope, row);
+                    return Outcome.of(null);
+                })
+                .noContent();
     }
 
     @POST
@@ -133,13 +135,10 @@ public class PersonalTokenResource {
         TokenForms.ApiTokenRotate form = body.read();
         Duration overlap = TokenLimits.overlap(form.overlap());
         Duration life = form.expiresIn() == null ? null : TokenLimits.life(form.expiresIn());
-        return idempotency.onceRequired(
-                body.bytes(),
-                () -> tenancy.onResource(request.principal(), id, scope -> {
-                    ApiTokens.Made made = tokens.rotate(scope, own(scope, id), overlap, life);
-                    return idempotency.settle(
-                            TokenViews.once(views.view(scope, made.token()), made.secret(), "/v1/me/tokens/" + id));
-                }));
+        return commands.inTransaction(
+                        id, scope -> views.withSecret(scope, tokens.rotate(scope, own(scope, id), overlap, life)))
+                .onceRequired(body)
+                .answer(result -> TokenViews.created(PATH, result));
     }
 
     private ApiTokenEntity own(Scope scope, String id) {

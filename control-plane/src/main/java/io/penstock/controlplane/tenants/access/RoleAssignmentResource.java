@@ -1,6 +1,7 @@
 package io.penstock.controlplane.tenants.access;
 
-import io.penstock.controlplane.platform.web.Answer;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
@@ -13,7 +14,6 @@ import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
@@ -59,7 +59,7 @@ public class RoleAssignmentResource {
     private final ProjectRepository projects;
     private final PrincipalNames names;
     private final Paging paging;
-    private final Idempotency idempotency;
+    private final Commands commands;
 
     RoleAssignmentResource(
             RequestInfo request,
@@ -70,7 +70,7 @@ public class RoleAssignmentResource {
             ProjectRepository projects,
             PrincipalNames names,
             Paging paging,
-            Idempotency idempotency) {
+            Commands commands) {
         this.request = request;
         this.tenancy = tenancy;
         this.rows = rows;
@@ -79,7 +79,7 @@ public class RoleAssignmentResource {
         this.projects = projects;
         this.names = names;
         this.paging = paging;
-        this.idempotency = idempotency;
+        this.commands = commands;
     }
 
     /** An assignment as it is shown. */
@@ -149,18 +149,17 @@ public class RoleAssignmentResource {
     public RestResponse<RoleAssignment> create(@PathParam("org") String org, Body<RoleAssignmentCreate> body) {
         RoleAssignmentCreate form = body.read();
         Role role = role(form.role());
-        return idempotency.once(
-                body.bytes(),
-                () -> tenancy.onOrganization(request.principal(), org, scope -> {
+        return commands.inOrganization(org, scope -> {
                     String project = project(scope, form.projectId());
                     PrincipalRef principal = principal(scope, form);
                     requireConfined(scope, principal, project);
                     roles.requireMayGive(scope, role, project);
                     Principal.Kind kind =
                             "user".equals(principal.kind()) ? Principal.Kind.USER : Principal.Kind.SERVICE_ACCOUNT;
-                    RoleAssignment made = view(roles.give(scope, kind, principal.id(), role, project), principal);
-                    return idempotency.settle(Answer.created("/v1/role-assignments/", made));
-                }));
+                    return Outcome.of(view(roles.give(scope, kind, principal.id(), role, project), principal));
+                })
+                .once(body)
+                .created("/v1/role-assignments/");
     }
 
     @GET
@@ -179,14 +178,14 @@ public class RoleAssignmentResource {
     @Requires(Permission.MEMBERS_WRITE)
     @Path("/role-assignments/{assignment}")
     @Endpoint(id = "deleteRoleAssignment", summary = "Take a role away")
-    public RestResponse<Void> delete(@PathParam("assignment") String id, @HeaderParam("If-Match") String ifMatch) {
-        tenancy.onResource(request.principal(), id, scope -> {
-            RoleAssignmentEntity row = rows.get(scope, id);
-            Etags.check(ifMatch, row.etag());
-            roles.take(scope, row);
-            return null;
-        });
-        return RestResponse.noContent();
+    public RestResponse<Object> delete(@PathParam("assignment") String id, @HeaderParam("If-Match") String ifMatch) {
+        return commands.inTransaction(id, scope -> {
+                    RoleAssignmentEntity row = rows.get(scope, id);
+                    Etags.check(ifMatch, row.etag());
+                    roles.take(scope, row);
+                    return Outcome.of(null);
+                })
+                .noContent();
     }
 
     static Role role(String code) {

@@ -1,19 +1,18 @@
 package io.penstock.controlplane.tenants.access;
 
-import io.penstock.controlplane.platform.web.Answer;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
@@ -63,8 +62,7 @@ public class ServiceAccountResource {
     private final RoleAssignments roles;
     private final Locator locator;
     private final Paging paging;
-    private final Idempotency idempotency;
-    private final Audit audit;
+    private final Commands commands;
     private final Ids ids;
     private final Clock clock;
 
@@ -78,8 +76,7 @@ public class ServiceAccountResource {
             RoleAssignments roles,
             Locator locator,
             Paging paging,
-            Idempotency idempotency,
-            Audit audit,
+            Commands commands,
             Ids ids,
             Clock clock) {
         this.request = request;
@@ -91,8 +88,7 @@ public class ServiceAccountResource {
         this.roles = roles;
         this.locator = locator;
         this.paging = paging;
-        this.idempotency = idempotency;
-        this.audit = audit;
+        this.commands = commands;
         this.ids = ids;
         this.clock = clock;
     }
@@ -168,15 +164,12 @@ public class ServiceAccountResource {
     @Returns(status = 201)
     public RestResponse<ServiceAccount> create(@PathParam("org") String org, Body<ServiceAccountCreate> body) {
         ServiceAccountCreate form = body.read();
-        return idempotency.once(
-                body.bytes(),
-                () -> tenancy.onOrganization(request.principal(), org, scope -> {
-                    ServiceAccount made = view(create(scope, form));
-                    return idempotency.settle(Answer.created("/v1/service-accounts/", made));
-                }));
+        return commands.inOrganization(org, scope -> create(scope, form))
+                .once(body)
+                .created("/v1/service-accounts/");
     }
 
-    private ServiceAccountEntity create(Scope scope, ServiceAccountCreate form) {
+    private Outcome<ServiceAccount> create(Scope scope, ServiceAccountCreate form) {
         String project = form.projectId();
         scope.require(Permission.SERVICE_ACCOUNTS_WRITE, project);
         if (project != null
@@ -198,8 +191,7 @@ public class ServiceAccountResource {
         row.updatedAt = now;
         rows.persistAndFlush(row);
         locator.add(row.id, scope.orgId(), project == null ? scope.orgId() : project);
-        audit.success(scope, "service_account.created", resource(row), Map.of("name", row.name));
-        return row;
+        return Outcome.of(view(row)).audited("service_account.created", resource(row), Map.of("name", row.name));
     }
 
     @GET
@@ -220,24 +212,25 @@ public class ServiceAccountResource {
             @HeaderParam("If-Match") String ifMatch,
             Body<ServiceAccountPatch> body) {
         ServiceAccountPatch patch = body.read();
-        return Etags.ok(tenancy.onResource(request.principal(), id, scope -> {
-            ServiceAccountEntity row = rows.get(scope, id);
-            Etags.check(ifMatch, Etags.ofVersion(row.version));
-            List<Object> before = List.of(row.name, row.description, row.disabled);
-            row.name = patch.name() == null ? row.name : patch.name();
-            row.description = patch.description() == null ? row.description : patch.description();
-            row.disabled = patch.disabled() == null ? row.disabled : patch.disabled();
-            if (!before.equals(List.of(row.name, row.description, row.disabled))) {
-                row.updatedAt = clock.instant();
-                rows.flush();
-                audit.success(
-                        scope,
-                        "service_account.updated",
-                        resource(row),
-                        Map.of("name", row.name, "description", row.description, "disabled", row.disabled));
-            }
-            return view(row);
-        }));
+        return commands.inTransaction(id, scope -> {
+                    ServiceAccountEntity row = rows.get(scope, id);
+                    Etags.check(ifMatch, Etags.ofVersion(row.version));
+                    List<Object> before = List.of(row.name, row.description, row.disabled);
+                    row.name = patch.name() == null ? row.name : patch.name();
+                    row.description = patch.description() == null ? row.description : patch.description();
+                    row.disabled = patch.disabled() == null ? row.disabled : patch.disabled();
+                    if (before.equals(List.of(row.name, row.description, row.disabled))) {
+                        return Outcome.of(view(row));
+                    }
+                    row.updatedAt = clock.instant();
+                    rows.flush();
+                    return Outcome.of(view(row))
+                            .audited(
+                                    "service_account.updated",
+                                    resource(row),
+                                    Map.of("name", row.name, "description", row.description, "disabled", row.disabled));
+                })
+                .ok();
     }
 
     /** Its tokens and roles go with it; the audit log keeps them. */
@@ -245,23 +238,23 @@ public class ServiceAccountResource {
     @Requires(Permission.SERVICE_ACCOUNTS_WRITE)
     @Path("/service-accounts/{service_account}")
     @Endpoint(id = "deleteServiceAccount", summary = "Delete a service account and revoke its tokens")
-    public RestResponse<Void> delete(@PathParam("service_account") String id, @HeaderParam("If-Match") String ifMatch) {
-        tenancy.onResource(request.principal(), id, scope -> {
-            ServiceAccountEntity row = rows.get(scope, id);
-            Etags.check(ifMatch, Etags.ofVersion(row.version));
-            List<RoleAssignmentEntity> held = assignments.of(scope.orgId(), id);
-            roles.takeAll(scope, held, true);
-            for (ApiTokenEntity token : tokens.list("ownerId", id)) {
-                tokens.delete(token);
-                locator.remove(token.id);
-            }
-            rows.delete(row);
-            rows.flush();
-            locator.remove(id);
-            audit.success(scope, "service_account.deleted", resource(row), Map.of("name", row.name));
-            return null;
-        });
-        return RestResponse.noContent();
+    public RestResponse<Object> delete(
+            @PathParam("service_account") String id, @HeaderParam("If-Match") String ifMatch) {
+        return commands.inTransaction(id, scope -> {
+                    ServiceAccountEntity row = rows.get(scope, id);
+                    Etags.check(ifMatch, Etags.ofVersion(row.version));
+                    List<RoleAssignmentEntity> held = assignments.of(scope.orgId(), id);
+                    roles.takeAll(scope, held, true);
+                    for (ApiTokenEntity token : tokens.list("ownerId", id)) {
+                        tokens.delete(token);
+                        locator.remove(token.id);
+                    }
+                    rows.delete(row);
+                    rows.flush();
+                    locator.remove(id);
+                    return Outcome.of(null).audited("service_account.deleted", resource(row), Map.of("name", row.name));
+                })
+                .noContent();
     }
 
     private ServiceAccount view(ServiceAccountEntity row) {

@@ -42,8 +42,8 @@ public final class TokenForms {
                             "Default 2160h (90 d), 1m to 8784h. A duration such as \"90s\", \"15m\", \"72h\", \"1h30m\".",
                     format = "duration-go")
             String expiresIn) {
-        ApiTokens.Wish wish() {
-            return new ApiTokens.Wish(
+        ApiTokens.Settings settings() {
+            return new ApiTokens.Settings(
                     name,
                     TokenLimits.scopes(scopes),
                     projectIds,
@@ -86,8 +86,8 @@ public final class TokenForms {
                             "Default 2160h (90 d), 1m to 8784h. A duration such as \"90s\", \"15m\", \"72h\", \"1h30m\".",
                     format = "duration-go")
             String expiresIn) {
-        ApiTokens.Wish wish() {
-            return new ApiTokenCreate(name, scopes, projectIds, cidrs, expiresIn).wish();
+        ApiTokens.Settings settings() {
+            return new ApiTokenCreate(name, scopes, projectIds, cidrs, expiresIn).settings();
         }
     }
 

@@ -1,15 +1,15 @@
 package io.penstock.controlplane.tenants.access;
 
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
@@ -39,6 +39,8 @@ import org.jboss.resteasy.reactive.RestResponse;
 @Produces("application/json")
 @RunOnVirtualThread
 public class TokenResource {
+    private static final String PATH = "/v1/tokens/";
+
     private final RequestInfo request;
     private final Tenancy tenancy;
     private final ServiceAccountRepository serviceAccounts;
@@ -46,8 +48,7 @@ public class TokenResource {
     private final ApiTokens tokens;
     private final TokenViews views;
     private final Paging paging;
-    private final Idempotency idempotency;
-    private final Audit audit;
+    private final Commands commands;
     private final Clock clock;
 
     TokenResource(
@@ -58,8 +59,7 @@ public class TokenResource {
             ApiTokens tokens,
             TokenViews views,
             Paging paging,
-            Idempotency idempotency,
-            Audit audit,
+            Commands commands,
             Clock clock) {
         this.request = request;
         this.tenancy = tenancy;
@@ -68,8 +68,7 @@ public class TokenResource {
         this.tokens = tokens;
         this.views = views;
         this.paging = paging;
-        this.idempotency = idempotency;
-        this.audit = audit;
+        this.commands = commands;
         this.clock = clock;
     }
 
@@ -116,16 +115,15 @@ public class TokenResource {
     @Returns(status = 201, headers = "Location")
     public RestResponse<TokenViews.ApiTokenResult> create(
             @PathParam("service_account") String id, Body<TokenForms.ApiTokenCreate> body) {
-        ApiTokens.Wish wish = body.read().wish();
-        return idempotency.onceRequired(
-                body.bytes(),
-                () -> tenancy.onResource(request.principal(), id, scope -> {
+        ApiTokens.Settings settings = body.read().settings();
+        return commands.inTransaction(id, scope -> {
                     ServiceAccountEntity owner = serviceAccounts.get(scope, id);
                     ApiTokens.Made made =
-                            tokens.create(scope, TokenFormat.Kind.SERVICE_ACCOUNT, owner.id, owner.projectId, wish);
-                    return idempotency.settle(TokenViews.once(
-                            views.view(scope, made.token()), made.secret(), "/v1/tokens/" + made.token().id));
-                }));
+                            tokens.create(scope, TokenFormat.Kind.SERVICE_ACCOUNT, owner.id, owner.projectId, settings);
+                    return views.withSecret(scope, made);
+                })
+                .onceRequired(body)
+                .answer(result -> TokenViews.created(PATH, result));
     }
 
     @GET
@@ -146,17 +144,19 @@ public class TokenResource {
             @HeaderParam("If-Match") String ifMatch,
             Body<TokenForms.ApiTokenPatch> body) {
         TokenForms.ApiTokenPatch patch = body.read();
-        return Etags.ok(tenancy.onResource(request.principal(), id, scope -> {
-            ApiTokenEntity row = ofServiceAccount(rows.get(scope, id));
-            Etags.check(ifMatch, Etags.ofVersion(row.version));
-            tokens.requireNotRevoked(row);
-            if (apply(scope, row, patch)) {
-                row.updatedAt = clock.instant();
-                rows.flush();
-                audit.success(scope, "token.updated", ApiTokens.resource(row), ApiTokens.details(row));
-            }
-            return views.view(scope, row);
-        }));
+        return commands.inTransaction(id, scope -> {
+                    ApiTokenEntity row = ofServiceAccount(rows.get(scope, id));
+                    Etags.check(ifMatch, Etags.ofVersion(row.version));
+                    tokens.requireNotRevoked(row);
+                    if (!apply(scope, row, patch)) {
+                        return Outcome.of(views.view(scope, row));
+                    }
+                    row.updatedAt = clock.instant();
+                    rows.flush();
+                    return Outcome.of(views.view(scope, row))
+                            .audited("token.updated", ApiTokens.resource(row), ApiTokens.details(row));
+                })
+                .ok();
     }
 
     private boolean apply(Scope scope, ApiTokenEntity row, TokenForms.ApiTokenPatch patch) {
@@ -191,14 +191,14 @@ public class TokenResource {
             id = "revokeToken",
             summary = "Revoke a token",
             description = "From the next call on it is refused. Repeating it is harmless.")
-    public RestResponse<Void> revoke(@PathParam("token") String id, @HeaderParam("If-Match") String ifMatch) {
-        tenancy.onResource(request.principal(), id, scope -> {
-            ApiTokenEntity row = rows.get(scope, id);
-            Etags.check(ifMatch, Etags.ofVersion(row.version));
-            tokens.revoke(scope, row);
-            return null;
-        });
-        return RestResponse.noContent();
+    public RestResponse<Object> revoke(@PathParam("token") String id, @HeaderParam("If-Match") String ifMatch) {
+        return commands.inTransaction(id, scope -> {
+                    ApiTokenEntity row = rows.get(scope, id);
+                    Etags.check(ifMatch, Etags.ofVersion(row.version));
+                    tokens.revoke(scope, row);
+                    return Outcome.of(null);
+                })
+                .noContent();
     }
 
     @POST
@@ -212,13 +212,12 @@ public class TokenResource {
         TokenForms.ApiTokenRotate form = body.read();
         Duration overlap = TokenLimits.overlap(form.overlap());
         Duration life = form.expiresIn() == null ? null : TokenLimits.life(form.expiresIn());
-        return idempotency.onceRequired(
-                body.bytes(),
-                () -> tenancy.onResource(request.principal(), id, scope -> {
-                    ApiTokens.Made made = tokens.rotate(scope, ofServiceAccount(rows.get(scope, id)), overlap, life);
-                    return idempotency.settle(
-                            TokenViews.once(views.view(scope, made.token()), made.secret(), "/v1/tokens/" + id));
-                }));
+        return commands.inTransaction(id, scope -> {
+                    ApiTokenEntity row = ofServiceAccount(rows.get(scope, id));
+                    return views.withSecret(scope, tokens.rotate(scope, row, overlap, life));
+                })
+                .onceRequired(body)
+                .answer(result -> TokenViews.created(PATH, result));
     }
 
     /** A new secret of a personal token would let its maker act as that person. */

@@ -1,10 +1,10 @@
 package io.penstock.controlplane.tenants.access;
 
-import io.penstock.controlplane.platform.web.Answer;
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.web.Idempotency;
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.tenants.access.PrincipalNames.PrincipalRef;
 import io.penstock.support.web.Etags;
@@ -124,13 +124,14 @@ public class TokenViews {
                 Etags.ofVersion(row.version));
     }
 
+    Outcome<ApiTokenResult> withSecret(Scope scope, ApiTokens.Made made) {
+        return Outcome.of(new ApiTokenResult(view(scope, made.token()), made.secret(), null));
+    }
+
     /** Gives the secret to the caller, and to the store of repeats an answer without it. */
-    static Answer<ApiTokenResult> once(ApiToken token, String secret, String location) {
-        return new Answer<>(
-                201,
-                new ApiTokenResult(token, secret, null),
-                new ApiTokenResult(token, null, DELIVERED),
-                null,
-                location);
+    static Answer<ApiTokenResult> created(String path, ApiTokenResult result) {
+        return Answer.of(201, result)
+                .replayedAs(new ApiTokenResult(result.token(), null, DELIVERED))
+                .at(path + result.token().id());
     }
 }

@@ -1,18 +1,17 @@
 package io.penstock.controlplane.tenants.org;
 
-import io.penstock.controlplane.platform.web.Answer;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
@@ -51,8 +50,7 @@ public class OrganizationResource {
     private final Organizations organizations;
     private final OrganizationRepository repository;
     private final Paging paging;
-    private final Audit audit;
-    private final Idempotency idempotency;
+    private final Commands commands;
     private final OrganizationStarter starter;
     private final Clock clock;
 
@@ -62,8 +60,7 @@ public class OrganizationResource {
             Organizations organizations,
             OrganizationRepository repository,
             Paging paging,
-            Audit audit,
-            Idempotency idempotency,
+            Commands commands,
             OrganizationStarter starter,
             Clock clock) {
         this.request = request;
@@ -71,8 +68,7 @@ public class OrganizationResource {
         this.organizations = organizations;
         this.repository = repository;
         this.paging = paging;
-        this.audit = audit;
-        this.idempotency = idempotency;
+        this.commands = commands;
         this.starter = starter;
         this.clock = clock;
     }
@@ -137,10 +133,12 @@ public class OrganizationResource {
     @Returns(status = 201)
     public RestResponse<Organization> create(Body<OrganizationCreate> body) {
         OrganizationCreate form = body.read();
-        return idempotency.once(body.bytes(), () -> {
-            String id = starter.startAnother(request.principal(), form.name());
-            return Answer.created("/v1/orgs/", tenancy.onOrganization(request.principal(), id, this::load));
-        });
+        return commands.of(() -> {
+                    String id = starter.startAnother(request.principal(), form.name());
+                    return tenancy.onOrganization(request.principal(), id, this::load);
+                })
+                .once(body)
+                .created("/v1/orgs/");
     }
 
     @GET
@@ -159,21 +157,19 @@ public class OrganizationResource {
     public RestResponse<Organization> update(
             @PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, Body<OrganizationPatch> body) {
         OrganizationPatch patch = body.read();
-        return Etags.ok(tenancy.onOrganization(request.principal(), org, scope -> {
-            OrganizationEntity row = repository.findById(scope.orgId());
-            Etags.check(ifMatch, Etags.ofVersion(row.version));
-            if (patch.name() != null && !patch.name().equals(row.name)) {
-                audit.success(
-                        scope,
-                        "organization.updated",
-                        "/v1/orgs/" + row.id,
-                        Map.of("name", Map.of("from", row.name, "to", patch.name())));
-                row.name = patch.name();
-                row.updatedAt = clock.instant();
-                repository.flush();
-            }
-            return view(row, scope);
-        }));
+        return commands.inOrganization(org, scope -> {
+                    OrganizationEntity row = repository.findById(scope.orgId());
+                    Etags.check(ifMatch, Etags.ofVersion(row.version));
+                    if (patch.name() == null || patch.name().equals(row.name)) {
+                        return Outcome.of(view(row, scope));
+                    }
+                    Map<String, ?> details = Map.of("name", Map.of("from", row.name, "to", patch.name()));
+                    row.name = patch.name();
+                    row.updatedAt = clock.instant();
+                    repository.flush();
+                    return Outcome.of(view(row, scope)).audited("organization.updated", "/v1/orgs/" + row.id, details);
+                })
+                .ok();
     }
 
     private Optional<Organization> loadIfAllowed(Scope scope) {

@@ -1,23 +1,19 @@
 package io.penstock.controlplane.tenants.project;
 
-import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.command.Commands;
-import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
@@ -52,7 +48,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** Projects. */
@@ -72,10 +67,7 @@ public class ProjectResource {
     private final SyncQueue queue;
     private final Locator locator;
     private final Commands commands;
-    private final DryRuns dryRuns;
     private final Paging paging;
-    private final Idempotency idempotency;
-    private final Audit audit;
     private final Ids ids;
     private final Clock clock;
     private final Pool pool;
@@ -89,10 +81,7 @@ public class ProjectResource {
             SyncQueue queue,
             Locator locator,
             Commands commands,
-            DryRuns dryRuns,
             Paging paging,
-            Idempotency idempotency,
-            Audit audit,
             Ids ids,
             Clock clock,
             Pool pool) {
@@ -104,10 +93,7 @@ public class ProjectResource {
         this.queue = queue;
         this.locator = locator;
         this.commands = commands;
-        this.dryRuns = dryRuns;
         this.paging = paging;
-        this.idempotency = idempotency;
-        this.audit = audit;
         this.ids = ids;
         this.clock = clock;
         this.pool = pool;
@@ -234,31 +220,23 @@ public class ProjectResource {
     @Requires(Permission.PROJECTS_WRITE)
     @Path("/orgs/{org}/projects")
     @Consumes("application/json")
-    @Endpoint(id = "createProject", summary = "Create a project", parameters = "IdemKey")
+    @Endpoint(id = "createProject", summary = "Create a project", dryRun = true, parameters = "IdemKey")
     @Returns(status = 201)
-    public RestResponse<Project> create(
-            @PathParam("org") String org, @QueryParam("dry_run") boolean dryRun, Body<ProjectCreate> body) {
+    public RestResponse<Project> create(@PathParam("org") String org, Body<ProjectCreate> body) {
         ProjectCreate form = body.read();
-        if (dryRun) {
-            return DryRuns.answer(dryRuns.ofOrganization(org, scope -> Outcome.of(make(scope, form))));
-        }
-        return idempotency.once(
-                body.bytes(),
-                () -> tenancy.onOrganization(request.principal(), org, scope -> {
-                    Project made = make(scope, form);
-                    return idempotency.settle(Answer.created("/v1/projects/", made));
-                }));
+        return commands.inOrganization(org, scope -> make(scope, form))
+                .once(body)
+                .created("/v1/projects/");
     }
 
-    private Project make(Scope scope, ProjectCreate form) {
+    private Outcome<Project> make(Scope scope, ProjectCreate form) {
         ProjectEntity row = projects.create(scope, ids.next("proj"), form.name(), clock.instant());
         row.description = form.description() == null ? "" : form.description();
         row.environment = form.environment() == null ? "development" : form.environment();
         row.deletionProtection = form.deletionProtection() != null && form.deletionProtection();
         row.minReplicas = form.minReplicas() == null ? 1 : replicas.checkedMinimum(form.minReplicas());
         projects.flush();
-        audit.success(scope, "project.created", "/v1/projects/" + row.id, Map.of("name", row.name));
-        return view(row, 0);
+        return Outcome.of(view(row, 0)).audited("project.created", "/v1/projects/" + row.id, Map.of("name", row.name));
     }
 
     @GET
@@ -273,15 +251,12 @@ public class ProjectResource {
     @Requires(Permission.PROJECTS_WRITE)
     @Path("/projects/{project}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    @Endpoint(id = "updateProject", summary = "Rename a project")
+    @Endpoint(id = "updateProject", summary = "Rename a project", dryRun = true)
     public RestResponse<Project> update(
-            @PathParam("project") String id,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<ProjectPatch> body) {
+            @PathParam("project") String id, @HeaderParam("If-Match") String ifMatch, Body<ProjectPatch> body) {
         ProjectPatch patch = body.read();
-        Function<Scope, Outcome<Project>> work = scope -> change(scope, id, ifMatch, patch);
-        return commands.update(id, dryRun, work);
+        return commands.inTransaction(id, scope -> change(scope, id, ifMatch, patch))
+                .ok();
     }
 
     private Outcome<Project> change(Scope scope, String id, String ifMatch, ProjectPatch patch) {
@@ -297,7 +272,7 @@ public class ProjectResource {
             row.minReplicas = replicas.checkedMinimum(patch.minReplicas());
         }
         Outcome<Project> outcome = Outcome.changed(before, view(row));
-        JsonNode changes = dryRuns.view(outcome).changes();
+        JsonNode changes = commands.changes(outcome);
         if (changes.isEmpty()) {
             return outcome;
         }
@@ -308,20 +283,16 @@ public class ProjectResource {
             accounts.list("projectId = ?1 and deletedAt is null order by id", id)
                     .forEach(account -> queue.touch(scope.orgId(), account.id));
         }
-        audit.success(scope, "project.updated", "/v1/projects/" + id, Map.of("name", row.name, "changes", changes));
-        return Outcome.changed(before, view(row));
+        return Outcome.changed(before, view(row))
+                .audited("project.updated", "/v1/projects/" + id, Map.of("name", row.name, "changes", changes));
     }
 
     @DELETE
     @Requires(Permission.PROJECTS_WRITE)
     @Path("/projects/{project}")
-    @Endpoint(id = "deleteProject", summary = "Delete an empty project")
-    public RestResponse<Object> delete(
-            @PathParam("project") String id,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun) {
-        Function<Scope, Outcome<Project>> work = scope -> remove(scope, id, ifMatch);
-        return commands.delete(id, dryRun, work);
+    @Endpoint(id = "deleteProject", summary = "Delete an empty project", dryRun = true)
+    public RestResponse<Object> delete(@PathParam("project") String id, @HeaderParam("If-Match") String ifMatch) {
+        return commands.inTransaction(id, scope -> remove(scope, id, ifMatch)).noContent();
     }
 
     /** Beside deleted accounts that can be restored the project stays too, unseen, and comes back with one of them. */
@@ -347,8 +318,7 @@ public class ProjectResource {
             locator.remove(id);
         }
         projects.flush();
-        audit.success(scope, "project.deleted", "/v1/projects/" + id, Map.of("name", row.name));
-        return Outcome.deleted(before);
+        return Outcome.deleted(before).audited("project.deleted", "/v1/projects/" + id, Map.of("name", row.name));
     }
 
     private Project view(ProjectEntity row) {
