@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.provisioning.sharing.AccountSharing;
 import io.penstock.controlplane.tenants.account.AccountEntity;
@@ -25,6 +24,7 @@ import io.penstock.controlplane.tenants.group.PermissionSet;
 import io.penstock.controlplane.tenants.group.TemplateCheck;
 import io.penstock.controlplane.tenants.plan.Pool;
 import io.penstock.controlplane.tenants.plan.Room;
+import io.penstock.controlplane.tenants.project.ProjectRepository;
 import io.penstock.support.web.Etags;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +43,7 @@ public class AccountChanges {
     private final Accounts factory;
     private final TemplateCheck templates;
     private final SyncQueue queue;
-    private final Audit audit;
+    private final ProjectRepository projects;
     private final Clock clock;
     private final DefaultPermissions defaults;
     private final ObjectMapper json;
@@ -58,7 +58,7 @@ public class AccountChanges {
             Accounts factory,
             TemplateCheck templates,
             SyncQueue queue,
-            Audit audit,
+            ProjectRepository projects,
             Clock clock,
             DefaultPermissions defaults,
             ObjectMapper json,
@@ -71,7 +71,7 @@ public class AccountChanges {
         this.factory = factory;
         this.templates = templates;
         this.queue = queue;
-        this.audit = audit;
+        this.projects = projects;
         this.clock = clock;
         this.defaults = defaults;
         this.json = json;
@@ -116,8 +116,27 @@ public class AccountChanges {
         }
     }
 
+    /** The default limits that fit this account into its organisation's plan. */
+    DefaultLimits defaultLimits(Scope scope, String id) {
+        return shares.defaults(pool.room(scope), id);
+    }
+
+    Outcome<AccountResource.Account> create(Scope scope, String project, AccountResource.AccountCreate form) {
+        pool.lock(scope.orgId());
+        pool.requireOpen(scope.orgId());
+        boolean production = projects.get(scope, project).isProduction();
+        AccountEntity row = factory.create(
+                scope,
+                project,
+                factory.nextAccountId(),
+                form.name(),
+                (fresh, fitted) -> apply(fresh, form, production, fitted));
+        factory.createGroup(scope, row.id, factory.nextGroupId(), Accounts.DEFAULT_GROUP, "", null);
+        return Outcome.of(AccountResource.Account.of(row, views));
+    }
+
     /** Fills a new account's settings in, before it is written first. */
-    void apply(
+    private void apply(
             AccountEntity row, AccountResource.AccountCreate form, boolean protectedByProject, DefaultLimits fitted) {
         row.deletionProtection = form.deletionProtection() == null ? protectedByProject : form.deletionProtection();
         regionChanges.applyToNew(row, form);
@@ -144,7 +163,6 @@ public class AccountChanges {
             AccountUse.Use use) {
         Room room = patch.limits() == null && patch.rateLimits() == null ? null : pool.room(scope);
         AccountEntity row = accounts.get(scope, id);
-        scope.require(Permission.ACCOUNTS_WRITE);
         Etags.check(ifMatch, Etags.ofVersion(row.version));
         Change change = new Change(row, AccountResource.Account.of(row, views));
         change.name(patch.name());
@@ -167,11 +185,13 @@ public class AccountChanges {
             if (change.broker) {
                 touch(scope, row);
             }
-            audit.success(scope, "account.updated", "/v1/accounts/" + id, Audit.named(row.name, change.made));
         }
         accounts.flush();
         Outcome<AccountResource.Account> outcome =
                 Outcome.changed(change.before, AccountResource.Account.of(row, views));
+        if (!change.made.isEmpty()) {
+            outcome = outcome.audited("account.updated", "/v1/accounts/" + id, Audit.named(row.name, change.made));
+        }
         return change.made.containsKey("default_permissions") ? defaults.reach(id, outcome) : outcome;
     }
 

@@ -3,7 +3,6 @@ package io.penstock.controlplane.provisioning.accountapi;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.task.DueTasks;
-import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.provisioning.credential.UserRepository;
 import io.penstock.controlplane.provisioning.sharing.AccountSharing;
@@ -76,13 +75,10 @@ public class AccountDeletion {
         this.window = window;
     }
 
-    /** What came out: the operation, and for a dry run what it would touch. */
-    record Result(Operations.View operation, Outcome<Operations.View> outcome) {}
-
-    Result delete(Scope scope, String id, String ifMatch, Map<String, Object> use) {
+    /** The outcome has the operation as both before and after, so that a dry run lists no changed fields. */
+    Outcome<Operations.View> delete(Scope scope, String id, String ifMatch, Map<String, Object> use) {
         pool.lock(scope.orgId());
         AccountEntity row = accounts.get(scope, id);
-        scope.require(Permission.ACCOUNTS_WRITE);
         Etags.require(ifMatch, Etags.ofVersion(row.version));
         if (row.deletionProtection) {
             throw ProblemException.of(
@@ -104,19 +100,16 @@ public class AccountDeletion {
         affected.put("exports", sharing.exports(id).size());
         affected.put("imports", sharing.imports(id).size());
         affected.put("shares", shares.count("accountId = ?1 and state = 'accepted'", id));
-        return new Result(
-                operation,
-                Outcome.<Operations.View>deleted(null)
-                        .affecting(affected)
-                        .warning("All clients of the account are disconnected.")
-                        .restorableUntil(row.purgeAt));
+        return Outcome.changed(operation, operation)
+                .affecting(affected)
+                .warning("All clients of the account are disconnected.")
+                .restorableUntil(row.purgeAt);
     }
 
-    Result restore(Scope scope, String id) {
+    Outcome<Operations.View> restore(Scope scope, String id) {
         Room room = pool.room(scope);
         pool.requireOpen(scope.orgId());
         AccountEntity row = accounts.any(scope, id);
-        scope.require(Permission.ACCOUNTS_WRITE);
         if (!"deleted".equals(row.state)) {
             throw ProblemException.of(
                             ErrorCode.STATE_CONFLICT,
@@ -140,8 +133,8 @@ public class AccountDeletion {
             projects.flush();
         }
         due.remove(AccountPurge.KIND, id);
-        audit.success(scope, "account.restored", "/v1/accounts/" + id, Map.of("name", row.name));
         Operations.View operation = operations.start(scope, row, "account.restore", "open_account", "connect_clients");
-        return new Result(operation, Outcome.<Operations.View>of(null));
+        return Outcome.changed(operation, operation)
+                .audited("account.restored", "/v1/accounts/" + id, Map.of("name", row.name));
     }
 }

@@ -1,13 +1,10 @@
 package io.penstock.controlplane.provisioning.accountapi;
 
-import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.clients.broker.BrokerUsage;
 import io.penstock.controlplane.clients.command.Commands;
-import io.penstock.controlplane.clients.command.DryRuns;
-import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.clients.region.Region;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.api.Doc;
@@ -19,9 +16,9 @@ import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.platform.web.Bodies;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
@@ -30,18 +27,14 @@ import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.controlplane.provisioning.reconcile.Holds;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountLimits;
-import io.penstock.controlplane.tenants.account.AccountPool;
 import io.penstock.controlplane.tenants.account.AccountRepository;
 import io.penstock.controlplane.tenants.account.AccountUse;
 import io.penstock.controlplane.tenants.account.AccountViews;
-import io.penstock.controlplane.tenants.account.Accounts;
 import io.penstock.controlplane.tenants.account.DefaultLimits;
 import io.penstock.controlplane.tenants.account.SubjectMapping;
 import io.penstock.controlplane.tenants.account.SyncView;
 import io.penstock.controlplane.tenants.group.PermissionSet;
 import io.penstock.controlplane.tenants.operation.Operations;
-import io.penstock.controlplane.tenants.plan.Pool;
-import io.penstock.controlplane.tenants.project.ProjectEntity;
 import io.penstock.controlplane.tenants.project.ProjectRepository;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
@@ -61,14 +54,11 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
-import java.net.URI;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jboss.resteasy.reactive.RestResponse;
-import org.jboss.resteasy.reactive.RestResponse.ResponseBuilder;
 
 /** Accounts. */
 @Path("/v1")
@@ -80,19 +70,14 @@ public class AccountResource {
     private final Tenancy tenancy;
     private final ProjectRepository projects;
     private final AccountRepository accounts;
-    private final Accounts factory;
     private final AccountViews views;
     private final AccountChanges changes;
     private final AccountDeletion deletion;
     private final AccountUse use;
     private final Commands commands;
-    private final DryRuns dryRuns;
     private final BrokerUsage usage;
     private final Paging paging;
     private final Bodies bodies;
-    private final Idempotency idempotency;
-    private final Pool pool;
-    private final AccountPool shares;
     private final Holds holds;
     private final CreationQueue creations;
     private final Regions regions;
@@ -104,19 +89,14 @@ public class AccountResource {
             Tenancy tenancy,
             ProjectRepository projects,
             AccountRepository accounts,
-            Accounts factory,
             AccountViews views,
             AccountChanges changes,
             AccountDeletion deletion,
             AccountUse use,
             Commands commands,
-            DryRuns dryRuns,
             BrokerUsage usage,
             Paging paging,
             Bodies bodies,
-            Idempotency idempotency,
-            Pool pool,
-            AccountPool shares,
             Holds holds,
             CreationQueue creations,
             Regions regions,
@@ -126,19 +106,14 @@ public class AccountResource {
         this.tenancy = tenancy;
         this.projects = projects;
         this.accounts = accounts;
-        this.factory = factory;
         this.views = views;
         this.changes = changes;
         this.deletion = deletion;
         this.use = use;
         this.commands = commands;
-        this.dryRuns = dryRuns;
         this.usage = usage;
         this.paging = paging;
         this.bodies = bodies;
-        this.idempotency = idempotency;
-        this.pool = pool;
-        this.shares = shares;
         this.holds = holds;
         this.creations = creations;
         this.regions = regions;
@@ -363,7 +338,7 @@ public class AccountResource {
         String condition = "deletedAt is " + (state == null ? "null" : "not null");
         return tenancy.onResource(request.principal(), project, scope -> {
             projects.get(scope, project);
-            scope.require(Permission.ACCOUNTS_READ);
+            request.authorize(scope);
             List<AccountEntity> rows = name == null
                     ? accounts.window(scope, "projectId", project, window, condition)
                     : accounts.window(scope, "projectId", project, window, condition + " and name = ?4", name);
@@ -379,36 +354,18 @@ public class AccountResource {
             id = "createAccount",
             summary = "Create an account",
             description = "Comes with a signing-key group `default`.",
+            dryRun = true,
             parameters = "IdemKey")
     @Returns(status = 201)
-    public RestResponse<Account> create(
-            @PathParam("project") String project, @QueryParam("dry_run") boolean dryRun, Body<AccountCreate> body) {
+    public RestResponse<Account> create(@PathParam("project") String project, Body<AccountCreate> body) {
         AccountCreate form = body.read();
         changes.validate(form.defaultPermissions(), form.mappings());
         holds.release(request.principal(), project);
         return creations.run(
                 project,
-                () -> commands.create(
-                        project,
-                        dryRun,
-                        body.bytes(),
-                        "/v1/accounts/",
-                        scope -> Outcome.of(make(scope, project, form))));
-    }
-
-    private Account make(Scope scope, String project, AccountCreate form) {
-        pool.lock(scope.orgId());
-        pool.requireOpen(scope.orgId());
-        ProjectEntity parent = projects.get(scope, project);
-        scope.require(Permission.ACCOUNTS_WRITE);
-        AccountEntity row = factory.create(
-                scope,
-                project,
-                factory.nextAccountId(),
-                form.name(),
-                (fresh, defaults) -> changes.apply(fresh, form, parent.isProduction(), defaults));
-        factory.createGroup(scope, row.id, factory.nextGroupId(), Accounts.DEFAULT_GROUP, "", null);
-        return Account.of(row, views);
+                () -> commands.inTransaction(project, scope -> changes.create(scope, project, form))
+                        .once(body)
+                        .created("/v1/accounts/"));
     }
 
     @GET
@@ -416,8 +373,7 @@ public class AccountResource {
     @Path("/accounts/{account}")
     @Endpoint(id = "getAccount", summary = "Read an account")
     public RestResponse<Account> get(@PathParam("account") String id) {
-        Account account = tenancy.onResource(
-                request.principal(), id, scope -> Account.of(load(scope, id, Permission.ACCOUNTS_READ), views));
+        Account account = tenancy.onResource(request.principal(), id, scope -> Account.of(load(scope, id), views));
         return Etags.ok(account.with(usage.of(id).orElse(null)));
     }
 
@@ -425,12 +381,9 @@ public class AccountResource {
     @Requires(Permission.ACCOUNTS_WRITE)
     @Path("/accounts/{account}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    @Endpoint(id = "updateAccount", summary = "Rename an account")
+    @Endpoint(id = "updateAccount", summary = "Rename an account", dryRun = true)
     public RestResponse<Account> update(
-            @PathParam("account") String id,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<AccountPatch> body) {
+            @PathParam("account") String id, @HeaderParam("If-Match") String ifMatch, Body<AccountPatch> body) {
         ObjectNode raw = body.object();
         DefaultLimits defaults = raw.hasNonNull("limits") ? defaultsFor(id) : null;
         AccountPatch patch = defaults == null
@@ -439,29 +392,27 @@ public class AccountResource {
         changes.validate(patch.defaultPermissions(), patch.mappings());
         AccountUse.Use now = patch.limits() == null ? null : useFor(id, patch.limits(), defaults);
         if (raw.has("regions")) {
-            RegionChoice before = tenancy.onResource(
-                    request.principal(),
-                    id,
-                    scope -> regionChanges.current(load(scope, id, Permission.ACCOUNTS_WRITE)));
+            RegionChoice before =
+                    tenancy.onResource(request.principal(), id, scope -> regionChanges.current(load(scope, id)));
             regionChanges.requireEmpty(id, before.closedBy(regionChanges.patched(before, raw, patch)));
         }
-        Function<Scope, Outcome<Account>> work = scope -> changes.update(scope, id, ifMatch, raw, patch, now);
-        RestResponse<Account> answer = commands.update(id, dryRun, work);
-        if (!dryRun && patch.limits() != null && patch.limits().tiers() != null) {
-            // New tiers may block the streams until they are measured, so that is done at once.
-            holds.release(request.principal(), id);
-        }
-        return answer;
+        return commands.inTransaction(id, scope -> changes.update(scope, id, ifMatch, raw, patch, now))
+                .then(_ -> {
+                    if (patch.limits() != null && patch.limits().tiers() != null) {
+                        // New tiers may block the streams until they are measured, so that is done at once.
+                        holds.release(request.principal(), id);
+                    }
+                })
+                .ok();
     }
 
     private DefaultLimits defaultsFor(String id) {
         holds.release(request.principal(), id);
-        return tenancy.onResource(request.principal(), id, scope -> shares.defaults(pool.room(scope), id));
+        return tenancy.onResource(request.principal(), id, scope -> changes.defaultLimits(scope, id));
     }
 
     private AccountUse.Use useFor(String id, AccountLimitsPatch patch, DefaultLimits defaults) {
-        AccountLimits old = tenancy.onResource(
-                request.principal(), id, scope -> views.limits(load(scope, id, Permission.ACCOUNTS_WRITE)));
+        AccountLimits old = tenancy.onResource(request.principal(), id, scope -> views.limits(load(scope, id)));
         return use.forChange(id, old, patch.onto(old, defaults));
     }
 
@@ -471,45 +422,32 @@ public class AccountResource {
     @Endpoint(
             id = "deleteAccount",
             summary = "Delete an account; it can be restored for a while",
+            dryRun = true,
             parameters = "IfMatchRequired")
     @Returns(status = 202, headers = "Location")
     public RestResponse<Operations.View> delete(
-            @PathParam("account") String id,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun) {
-        if (dryRun) {
-            tenancy.onResource(request.principal(), id, scope -> load(scope, id, Permission.ACCOUNTS_WRITE));
-            Map<String, Object> now = use.now(id).affected();
-            return DryRuns.answer(dryRuns.of(
-                    id, scope -> deletion.delete(scope, id, ifMatch, now).outcome()));
-        }
-        return accepted(tenancy.onResource(
-                request.principal(),
-                id,
-                scope -> deletion.delete(scope, id, ifMatch, Map.of()).operation()));
+            @PathParam("account") String id, @HeaderParam("If-Match") String ifMatch) {
+        return commands.inTransaction(id, scope -> deletion.delete(scope, id, ifMatch, Map.of()))
+                .plan(() -> {
+                    tenancy.onResource(request.principal(), id, scope -> load(scope, id));
+                    Map<String, Object> now = use.now(id).affected();
+                    return commands.rolledBack(id, scope -> deletion.delete(scope, id, ifMatch, now));
+                })
+                .answer(AccountResource::accepted);
     }
 
     @POST
     @Requires(Permission.ACCOUNTS_WRITE)
     @Path("/accounts/{account}/actions/restore")
     @Consumes("application/json")
-    @Endpoint(id = "restoreAccount", summary = "Restore a deleted account", parameters = "IdemKey")
+    @Endpoint(id = "restoreAccount", summary = "Restore a deleted account", dryRun = true, parameters = "IdemKey")
     @Returns(status = 202, headers = "Location")
-    public RestResponse<Operations.View> restore(
-            @PathParam("account") String id, @QueryParam("dry_run") boolean dryRun, Body<Void> body) {
+    public RestResponse<Operations.View> restore(@PathParam("account") String id, Body<Void> body) {
         body.requireEmpty();
         holds.release(request.principal(), id);
-        if (dryRun) {
-            return DryRuns.answer(
-                    dryRuns.of(id, scope -> deletion.restore(scope, id).outcome()));
-        }
-        return idempotency.once(
-                body.bytes(),
-                () -> tenancy.onResource(request.principal(), id, scope -> {
-                    Operations.View operation = deletion.restore(scope, id).operation();
-                    return idempotency.settle(new Answer<>(
-                            202, operation, operation, null, "/v1/operations/" + operation.id()));
-                }));
+        return commands.inTransaction(id, scope -> deletion.restore(scope, id))
+                .once(body)
+                .answer(AccountResource::accepted);
     }
 
     @GET
@@ -517,8 +455,7 @@ public class AccountResource {
     @Path("/accounts/{account}/connect-info")
     @Endpoint(id = "getConnectInfo", summary = "Where clients connect")
     public ConnectInfo connectInfo(@PathParam("account") String id) {
-        AccountEntity row =
-                tenancy.onResource(request.principal(), id, scope -> load(scope, id, Permission.ACCOUNTS_READ));
+        AccountEntity row = tenancy.onResource(request.principal(), id, scope -> load(scope, id));
         List<Region> open = regions.open(row.homeRegion, row.otherRegions);
         return new ConnectInfo(
                 open.getFirst().clientUrls(),
@@ -538,15 +475,11 @@ public class AccountResource {
                         .toList());
     }
 
-    private AccountEntity load(Scope scope, String id, Permission needed) {
-        AccountEntity row = accounts.get(scope, id);
-        scope.require(needed);
-        return row;
+    private AccountEntity load(Scope scope, String id) {
+        return accounts.get(request.authorize(scope), id);
     }
 
-    private static RestResponse<Operations.View> accepted(Operations.View operation) {
-        return ResponseBuilder.accepted(operation)
-                .location(URI.create("/v1/operations/" + operation.id()))
-                .build();
+    private static Answer<Operations.View> accepted(Operations.View operation) {
+        return Answer.of(202, operation).at("/v1/operations/" + operation.id());
     }
 }

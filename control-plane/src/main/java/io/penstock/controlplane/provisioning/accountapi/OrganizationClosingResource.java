@@ -1,5 +1,7 @@
 package io.penstock.controlplane.provisioning.accountapi;
 
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
@@ -7,9 +9,7 @@ import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
-import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountEntity;
 import io.penstock.controlplane.tenants.account.AccountRepository;
@@ -43,8 +43,7 @@ public class OrganizationClosingResource {
     /** The broker disconnects the clients in this time. Nothing can be restored, so a longer wait would only cost storage. */
     private static final Duration PURGE_DELAY = Duration.ofHours(1);
 
-    private final RequestInfo request;
-    private final Tenancy tenancy;
+    private final Commands commands;
     private final OrganizationRepository organizations;
     private final Closing closing;
     private final AccountRepository accounts;
@@ -54,8 +53,7 @@ public class OrganizationClosingResource {
     private final Clock clock;
 
     OrganizationClosingResource(
-            RequestInfo request,
-            Tenancy tenancy,
+            Commands commands,
             OrganizationRepository organizations,
             Closing closing,
             AccountRepository accounts,
@@ -63,8 +61,7 @@ public class OrganizationClosingResource {
             Pool pool,
             DueTasks due,
             Clock clock) {
-        this.request = request;
-        this.tenancy = tenancy;
+        this.commands = commands;
         this.organizations = organizations;
         this.closing = closing;
         this.accounts = accounts;
@@ -91,17 +88,17 @@ public class OrganizationClosingResource {
                     + "Members can still read and pay invoices, and the last one follows after the end of the "
                     + "month. A token also needs `accounts:write`, `streams:write`, `kv:write` and "
                     + "`objects:write`. A protected account gives 409 `deletion_protected`.")
-    public RestResponse<Void> close(@PathParam("org") String org, Body<OrganizationClose> body) {
+    public RestResponse<Object> close(@PathParam("org") String org, Body<OrganizationClose> body) {
         OrganizationClose form = body.read();
-        tenancy.onOrganization(request.principal(), org, scope -> {
-            pool.lock(org);
-            List<AccountEntity> all = accounts.list("orgId = ?1 order by id", org);
-            check(scope, form, all);
-            all.forEach(row -> remove(scope, row));
-            closing.close(scope);
-            return null;
-        });
-        return RestResponse.noContent();
+        return commands.inOrganization(org, scope -> {
+                    pool.lock(org);
+                    List<AccountEntity> all = accounts.list("orgId = ?1 order by id", org);
+                    check(scope, form, all);
+                    all.forEach(row -> remove(scope, row));
+                    closing.close(scope);
+                    return Outcome.of(null);
+                })
+                .noContent();
     }
 
     private void check(Scope scope, OrganizationClose form, List<AccountEntity> all) {

@@ -1,26 +1,23 @@
 package io.penstock.controlplane.provisioning.credential;
 
-import io.penstock.controlplane.clients.command.DryRun;
-import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.claims.KeyType;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.command.Commands;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
@@ -44,11 +41,10 @@ import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** Users of an account, what was issued to them, and the short way to both. */
@@ -70,13 +66,9 @@ public class CredentialResource {
     private final Revoking revoking;
     private final TopicChanges topicChanges;
     private final Commands commands;
-    private final DryRuns dryRuns;
-    private final Audit audit;
-    private final Clock clock;
     private final LedgerMirror ledger;
     private final CredentialViews views;
     private final Paging paging;
-    private final Idempotency idempotency;
 
     CredentialResource(
             RequestInfo request,
@@ -89,13 +81,9 @@ public class CredentialResource {
             Revoking revoking,
             TopicChanges topicChanges,
             Commands commands,
-            DryRuns dryRuns,
-            Audit audit,
-            Clock clock,
             LedgerMirror ledger,
             CredentialViews views,
-            Paging paging,
-            Idempotency idempotency) {
+            Paging paging) {
         this.request = request;
         this.tenancy = tenancy;
         this.accounts = accounts;
@@ -106,13 +94,9 @@ public class CredentialResource {
         this.revoking = revoking;
         this.topicChanges = topicChanges;
         this.commands = commands;
-        this.dryRuns = dryRuns;
-        this.audit = audit;
-        this.clock = clock;
         this.ledger = ledger;
         this.views = views;
         this.paging = paging;
-        this.idempotency = idempotency;
     }
 
     /** A new user. */
@@ -316,16 +300,16 @@ public class CredentialResource {
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/accounts/{account}/users")
     @Consumes("application/json")
-    @Endpoint(id = "createUser", summary = "Create a user", parameters = "IdemKey")
+    @Endpoint(id = "createUser", summary = "Create a user", dryRun = true, parameters = "IdemKey")
     @Returns(status = 201)
-    public RestResponse<CredentialViews.User> create(
-            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<UserCreate> body) {
+    public RestResponse<CredentialViews.User> create(@PathParam("account") String account, Body<UserCreate> body) {
         UserCreate form = body.read();
         Users.Settings settings = new Users.Settings(
                 form.name(), form.signingKeyGroupId(), form.disabled(), form.jwtTtl(), form.tags(), form.rateLimits());
-        Function<Scope, Outcome<CredentialViews.User>> work =
-                scope -> Outcome.of(views.user(userChanges.create(scope, account, settings)));
-        return commands.create(account, dryRun, body.bytes(), "/v1/users/", work);
+        return commands.inTransaction(
+                        account, scope -> Outcome.of(views.user(userChanges.create(scope, account, settings))))
+                .once(body)
+                .created("/v1/users/");
     }
 
     @GET
@@ -340,28 +324,23 @@ public class CredentialResource {
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/users/{user}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    @Endpoint(id = "updateUser", summary = "Change a user", parameters = "IfMatchRequired")
+    @Endpoint(id = "updateUser", summary = "Change a user", dryRun = true, parameters = "IfMatchRequired")
     public RestResponse<CredentialViews.User> update(
-            @PathParam("user") String id,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<UserPatch> body) {
+            @PathParam("user") String id, @HeaderParam("If-Match") String ifMatch, Body<UserPatch> body) {
         ObjectNode raw = body.object();
         UserPatch patch = body.read();
-        Function<Scope, Outcome<CredentialViews.User>> work =
-                scope -> userChanges.update(scope, id, ifMatch, raw, patch);
-        if (dryRun) {
-            return DryRuns.answer(dryRuns.of(id, work));
-        }
-        Outcome<CredentialViews.User> outcome = tenancy.onResource(request.principal(), id, work);
-        if (patch.disabled() != null) {
-            // Also when nothing changed: an earlier call may have ended before account-service was told.
-            enforceDisabled(id);
-        }
-        if (!outcome.before().tags().equals(outcome.after().tags())) {
-            topicChanges.send(why("user.update"), tenancy.onResource(request.principal(), id, Scope::orgId), id);
-        }
-        return Etags.ok(outcome.after());
+        return commands.inTransaction(id, scope -> userChanges.update(scope, id, ifMatch, raw, patch))
+                .then(outcome -> {
+                    if (patch.disabled() != null) {
+                        // Also when nothing changed: an earlier call may have ended before account-service was told.
+                        enforceDisabled(id);
+                    }
+                    if (!outcome.before().tags().equals(outcome.after().tags())) {
+                        topicChanges.send(
+                                why("user.update"), tenancy.onResource(request.principal(), id, Scope::orgId), id);
+                    }
+                })
+                .ok();
     }
 
     private void enforceDisabled(String id) {
@@ -374,52 +353,44 @@ public class CredentialResource {
     @DELETE
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/users/{user}")
-    @Endpoint(id = "deleteUser", summary = "Delete a user and revoke what was issued", parameters = "IfMatchRequired")
-    public RestResponse<Object> delete(
-            @PathParam("user") String id,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun) {
-        Function<Scope, Outcome<CredentialViews.User>> work = scope -> userChanges.delete(scope, id, ifMatch);
-        if (dryRun) {
-            return DryRuns.answer(dryRuns.of(id, work));
-        }
-        CredentialViews.User user =
-                tenancy.onResource(request.principal(), id, work).before();
-        int revoked = revoking.revoke("user.delete", user.accountId(), issuing.openOf(id), "user deleted");
-        tenancy.onResource(request.principal(), id, scope -> {
-            userChanges.bury(scope, id, revoked);
-            return null;
-        });
-        return RestResponse.noContent();
+    @Endpoint(
+            id = "deleteUser",
+            summary = "Delete a user and revoke what was issued",
+            dryRun = true,
+            parameters = "IfMatchRequired")
+    public RestResponse<Object> delete(@PathParam("user") String id, @HeaderParam("If-Match") String ifMatch) {
+        return commands.inTransaction(id, scope -> userChanges.delete(scope, id, ifMatch))
+                .then(outcome -> {
+                    String account = outcome.before().accountId();
+                    int revoked = revoking.revoke("user.delete", account, issuing.openOf(id), "user deleted");
+                    tenancy.onResource(request.principal(), id, scope -> {
+                        userChanges.bury(scope, id, revoked);
+                        return null;
+                    });
+                })
+                .noContent();
     }
 
     @POST
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/users/{user}/actions/issue")
     @Consumes("application/json")
-    @Endpoint(id = "issueCredential", summary = "Issue a JWT to a user", parameters = "IdemKeyRequired")
+    @Endpoint(id = "issueCredential", summary = "Issue a JWT to a user", dryRun = true, parameters = "IdemKeyRequired")
     @Returns(status = 201, headers = "Location")
-    public RestResponse<IssueResult> issue(
-            @PathParam("user") String id, @QueryParam("dry_run") boolean dryRun, Body<IssueRequest> body) {
+    public RestResponse<IssueResult> issue(@PathParam("user") String id, Body<IssueRequest> body) {
         IssueRequest form = body.read();
-        Issuing.Wish wish = new Issuing.Wish(form.publicKey(), Issuing.ttl(form.ttl()), form.issueKey());
-        if (dryRun) {
-            return planned(id, wish);
-        }
-        return idempotency.onceRequired(body.bytes(), () -> issued(id, issuing.issue(id, wish)));
+        Issuing.Options options = new Issuing.Options(form.publicKey(), Issuing.ttl(form.ttl()), form.issueKey());
+        return issueOnce(id, options, body, () -> issuing.issue(id, options));
     }
 
-    private <T> RestResponse<T> planned(String id, Issuing.Wish wish) {
-        return DryRuns.answer(dryRuns.of(id, scope -> Outcome.of(issuing.planned(scope, id, wish))));
-    }
-
-    private static Answer<IssueResult> issued(String id, Issuing.Result result) {
-        return new Answer<>(
-                201,
-                IssueResult.of(result),
-                new IssueResult(result.issuance(), null, null, null, DELIVERED),
-                null,
-                "/v1/users/" + id + "/issuances");
+    private RestResponse<IssueResult> issueOnce(
+            String id, Issuing.Options options, Body<?> body, Supplier<Issuing.Result> work) {
+        return commands.of(work)
+                .plan(() -> commands.rolledBack(id, scope -> Outcome.of(issuing.planned(scope, id, options))))
+                .onceRequired(body)
+                .answer(result -> Answer.of(201, IssueResult.of(result))
+                        .replayedAs(new IssueResult(result.issuance(), null, null, null, DELIVERED))
+                        .at("/v1/users/" + id + "/issuances"));
     }
 
     @POST
@@ -429,27 +400,24 @@ public class CredentialResource {
     @Endpoint(
             id = "rotateCredential",
             summary = "Issue a new JWT and revoke the earlier ones after an overlap",
+            dryRun = true,
             parameters = "IdemKeyRequired")
     @Returns(
             status = 201,
             headers = {"ETag", "Location"})
-    public RestResponse<IssueResult> rotate(
-            @PathParam("user") String id, @QueryParam("dry_run") boolean dryRun, Body<RotateCredentialRequest> body) {
+    public RestResponse<IssueResult> rotate(@PathParam("user") String id, Body<RotateCredentialRequest> body) {
         RotateCredentialRequest form = body.read();
-        Issuing.Wish wish = new Issuing.Wish(form.publicKey(), Issuing.ttl(form.ttl()), form.issueKey());
+        Issuing.Options options = new Issuing.Options(form.publicKey(), Issuing.ttl(form.ttl()), form.issueKey());
         Duration overlap = form.overlap() == null
                 ? Duration.ZERO
                 : Issuing.span("overlap", form.overlap(), Duration.ZERO, LONGEST_OVERLAP, "from 0s to 720h");
-        if (dryRun) {
-            return planned(id, wish);
-        }
-        return idempotency.onceRequired(body.bytes(), () -> {
+        return issueOnce(id, options, body, () -> {
             List<String> earlier = issuing.openOf(id);
-            Issuing.Result result = issuing.issue(id, wish);
+            Issuing.Result result = issuing.issue(id, options);
             if (result.jwt() != null) {
                 retire(id, result.user().accountId(), earlier, overlap);
             }
-            return issued(id, result);
+            return result;
         });
     }
 
@@ -473,33 +441,21 @@ public class CredentialResource {
             summary = "Revoke everything issued to a user",
             description =
                     "Live connections are closed within seconds. The user can be issued to again, with a new key.",
+            dryRun = true,
             parameters = "IdemKey")
     public RestResponse<CredentialViews.User> revoke(
-            @PathParam("user") String id,
-            @QueryParam("dry_run") boolean dryRun,
-            @Doc(optional = true) Body<RevokeRequest> body) {
+            @PathParam("user") String id, @Doc(optional = true) Body<RevokeRequest> body) {
         String reason = body.read().text();
         List<String> open = issuing.openOf(id);
-        if (dryRun) {
-            return DryRuns.answer(DryRun.action(Map.of("credentials", (long) open.size())));
-        }
-        return idempotency.once(body.bytes(), () -> {
-            String account = tenancy.onResource(request.principal(), id, scope -> users.get(scope, id).accountId);
-            int revoked = revoking.revoke("credential.revoke", account, open, reason);
-            CredentialViews.User user = tenancy.onResource(request.principal(), id, scope -> {
-                UserEntity row = users.get(scope, id);
-                row.state = "revoked";
-                row.updatedAt = clock.instant();
-                users.flush();
-                audit.success(
-                        scope,
-                        "credential.revoked",
-                        "/v1/users/" + id,
-                        Map.of("user", row.name, "issuances", revoked, "reason", reason));
-                return views.user(row);
-            });
-            return new Answer<>(200, user, user, user.etag(), null);
-        });
+        return commands.of(() -> {
+                    String account =
+                            tenancy.onResource(request.principal(), id, scope -> users.get(scope, id).accountId);
+                    int revoked = revoking.revoke("credential.revoke", account, open, reason);
+                    return commands.commit(id, scope -> userChanges.markRevoked(scope, id, revoked, reason));
+                })
+                .plan(() -> DryRun.action(Map.of("credentials", (long) open.size())))
+                .once(body)
+                .ok();
     }
 
     @POST
@@ -509,31 +465,32 @@ public class CredentialResource {
     @Endpoint(
             id = "createCredential",
             summary = "Create a user and issue to it in one step",
+            dryRun = true,
             parameters = "IdemKeyRequired")
     @Returns(status = 201, headers = "Location")
     public RestResponse<CredentialResult> createCredential(
-            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<CredentialCreate> body) {
+            @PathParam("account") String account, Body<CredentialCreate> body) {
         CredentialCreate form = body.read();
-        Issuing.Wish wish = new Issuing.Wish(form.publicKey(), Issuing.ttl(form.ttl()), null);
+        Issuing.Options options = new Issuing.Options(form.publicKey(), Issuing.ttl(form.ttl()), null);
         Users.Settings settings =
                 new Users.Settings(form.name(), form.signingKeyGroupId(), null, null, null, form.rateLimits());
-        if (dryRun) {
-            DryRun.requireKey(KeyType.USER, "public_key", wish.publicKey());
-            return DryRuns.answer(dryRuns.of(
-                    account, scope -> Outcome.of(views.user(userChanges.create(scope, account, settings)))));
-        }
-        return idempotency.onceRequired(body.bytes(), () -> {
-            // A user whose first issuance fails stays: it is shown with a failed issuance, and can be issued to again.
-            String user = tenancy.onResource(
-                    request.principal(), account, scope -> userChanges.create(scope, account, settings).id);
-            Issuing.Result result = issuing.issue(user, wish);
-            return new Answer<>(
-                    201,
-                    new CredentialResult(result.user(), result.issuance(), result.jwt(), result.creds(), null),
-                    new CredentialResult(result.user(), result.issuance(), null, null, DELIVERED),
-                    null,
-                    "/v1/users/" + user);
-        });
+        return commands.of(() -> {
+                    // A user whose first issuance fails stays: it is shown with a failed issuance,
+                    // and can be issued to again.
+                    String user = commands.commit(
+                            account, scope -> Outcome.of(userChanges.create(scope, account, settings).id));
+                    Issuing.Result result = issuing.issue(user, options);
+                    return new CredentialResult(result.user(), result.issuance(), result.jwt(), result.creds(), null);
+                })
+                .plan(() -> {
+                    DryRun.requireKey(KeyType.USER, "public_key", options.publicKey());
+                    return commands.rolledBack(
+                            account, scope -> Outcome.of(views.user(userChanges.create(scope, account, settings))));
+                })
+                .onceRequired(body)
+                .answer(result -> Answer.of(201, result)
+                        .replayedAs(new CredentialResult(result.user(), result.issuance(), null, null, DELIVERED))
+                        .at("/v1/users/" + result.user().id()));
     }
 
     private AccountService.Reason why(String action) {

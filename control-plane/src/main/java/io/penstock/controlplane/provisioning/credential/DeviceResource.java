@@ -1,10 +1,9 @@
 package io.penstock.controlplane.provisioning.credential;
 
-import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.claims.DeviceRecord;
 import io.penstock.controlplane.clients.accountservice.AccountService;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.api.Doc;
@@ -12,13 +11,12 @@ import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
@@ -49,7 +47,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Function;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** MQTT devices: users whose passwords are limited to their topics. */
@@ -75,10 +72,8 @@ public class DeviceResource {
     private final LedgerMirror ledger;
     private final CredentialViews views;
     private final Regions regions;
-    private final DryRuns dryRuns;
     private final Paging paging;
-    private final Idempotency idempotency;
-    private final Audit audit;
+    private final Commands commands;
     private final Clock clock;
 
     DeviceResource(
@@ -95,10 +90,8 @@ public class DeviceResource {
             LedgerMirror ledger,
             CredentialViews views,
             Regions regions,
-            DryRuns dryRuns,
             Paging paging,
-            Idempotency idempotency,
-            Audit audit,
+            Commands commands,
             Clock clock) {
         this.request = request;
         this.tenancy = tenancy;
@@ -113,10 +106,8 @@ public class DeviceResource {
         this.ledger = ledger;
         this.views = views;
         this.regions = regions;
-        this.dryRuns = dryRuns;
         this.paging = paging;
-        this.idempotency = idempotency;
-        this.audit = audit;
+        this.commands = commands;
         this.clock = clock;
     }
 
@@ -267,31 +258,27 @@ public class DeviceResource {
             description =
                     "An account's first device also creates the signing-key group `mqtt-devices` and turns `bearer_tokens_allowed` on,"
                             + " which needs the permissions for those changes.",
+            dryRun = true,
             parameters = "IdemKeyRequired")
     @Returns(status = 201, headers = "Location")
-    public RestResponse<MqttDeviceResult> create(
-            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<MqttDeviceCreate> body) {
+    public RestResponse<MqttDeviceResult> create(@PathParam("account") String account, Body<MqttDeviceCreate> body) {
         MqttDeviceCreate form = body.read();
         DeviceTopics topics = DeviceTopics.checked(form.publish(), form.subscribe());
-        if (dryRun) {
-            return DryRuns.answer(dryRuns.of(account, scope -> {
-                Created created = createUser(scope, account, form, topics);
-                return Outcome.of(MqttDevice.of(views.user(created.user())))
-                        .warning(created.group().changes().toArray(String[]::new));
-            }));
-        }
-        return idempotency.onceRequired(body.bytes(), () -> {
-            Created created =
-                    tenancy.onResource(request.principal(), account, scope -> createUser(scope, account, form, topics));
-            Issuing.Result issued = issue(created);
-            MqttDevice device = MqttDevice.of(issued.user());
-            return new Answer<>(
-                    201,
-                    MqttDeviceResult.of(device, created.url(), issued.jwt(), issued.shortPassword()),
-                    MqttDeviceResult.of(device, created.url(), null, null),
-                    null,
-                    path(device.id()));
-        });
+        return commands.of(() -> {
+                    Created created = commands.commit(account, scope -> createUser(scope, account, form, topics));
+                    Issuing.Result issued = issue(created);
+                    return MqttDeviceResult.of(
+                            MqttDevice.of(issued.user()), created.url(), issued.jwt(), issued.shortPassword());
+                })
+                .plan(() -> commands.rolledBack(account, scope -> {
+                    Created created = createUser(scope, account, form, topics).after();
+                    return Outcome.of(MqttDevice.of(views.user(created.user())))
+                            .warning(created.group().changes().toArray(String[]::new));
+                }))
+                .onceRequired(body)
+                .answer(result -> Answer.of(201, result)
+                        .replayedAs(MqttDeviceResult.of(result.device(), result.mqttUrl(), null, null))
+                        .at(path(result.device().id())));
     }
 
     @GET
@@ -310,24 +297,20 @@ public class DeviceResource {
             id = "updateMqttDevice",
             summary = "Change the topics of an MQTT device",
             description = "Its passwords stay, and its connections get the new topics.",
+            dryRun = true,
             parameters = "IfMatchRequired")
     public RestResponse<MqttDevice> update(
             @PathParam("device") @Doc(id = "usr") String id,
             @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
             Body<MqttDevicePatch> body) {
         ObjectNode raw = body.object();
         MqttDevicePatch patch = body.read();
-        Function<Scope, Outcome<MqttDevice>> work = scope -> changeTopics(scope, id, ifMatch, raw, patch);
-        if (dryRun) {
-            return DryRuns.answer(dryRuns.of(id, work));
-        }
-        MqttDevice device = tenancy.onResource(request.principal(), id, work).after();
-        topicChanges.send(
-                new AccountService.Reason(request.principal().userId(), "device.update", request.requestId()),
-                tenancy.onResource(request.principal(), id, Scope::orgId),
-                id);
-        return Etags.ok(device);
+        return commands.inTransaction(id, scope -> changeTopics(scope, id, ifMatch, raw, patch))
+                .then(_ -> topicChanges.send(
+                        new AccountService.Reason(request.principal().userId(), "device.update", request.requestId()),
+                        tenancy.onResource(request.principal(), id, Scope::orgId),
+                        id))
+                .ok();
     }
 
     private Outcome<MqttDevice> changeTopics(
@@ -339,18 +322,15 @@ public class DeviceResource {
                 raw.has("publish") ? patch.publish() : before.publish(),
                 raw.has("subscribe") ? patch.subscribe() : before.subscribe());
         String tags = UserTags.write(DeviceRecord.withTopics(UserTags.read(user.tags), topics.tags()));
-        if (!tags.equals(user.tags)) {
-            user.tags = tags;
-            user.updatedAt = clock.instant();
-            rows.flush();
-            topicChanges.note(scope, user);
-            audit.success(
-                    scope,
-                    "mqtt_device.updated",
-                    path(id),
-                    Map.of("name", user.name, "publish", topics.publish(), "subscribe", topics.subscribe()));
+        if (tags.equals(user.tags)) {
+            return Outcome.changed(before, before);
         }
-        return Outcome.changed(before, MqttDevice.of(views.user(user)));
+        user.tags = tags;
+        user.updatedAt = clock.instant();
+        rows.flush();
+        topicChanges.note(scope, user);
+        return Outcome.changed(before, MqttDevice.of(views.user(user)))
+                .audited("mqtt_device.updated", path(id), details(user, topics));
     }
 
     @DELETE
@@ -360,28 +340,26 @@ public class DeviceResource {
             id = "deleteMqttDevice",
             summary = "Delete an MQTT device and revoke its passwords",
             description = "Its session and retained messages stay.",
+            dryRun = true,
             parameters = "IfMatchRequired")
     public RestResponse<Object> delete(
-            @PathParam("device") @Doc(id = "usr") String id,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun) {
-        return credentials.delete(find(id).id(), ifMatch, dryRun);
+            @PathParam("device") @Doc(id = "usr") String id, @HeaderParam("If-Match") String ifMatch) {
+        return credentials.delete(find(id).id(), ifMatch);
     }
 
-    private Created createUser(Scope scope, String account, MqttDeviceCreate form, DeviceTopics topics) {
+    private Outcome<Created> createUser(Scope scope, String account, MqttDeviceCreate form, DeviceTopics topics) {
         DeviceGroups.Prepared group = groups.prepare(scope, account);
         String ttl = form.ttl() == null ? DEFAULT_TTL : form.ttl();
         UserEntity user = users.create(
                 scope, account, new Users.Settings(form.name(), group.groupId(), null, ttl, topics.tags(), null));
-        audit.success(
-                scope,
-                "mqtt_device.created",
-                path(user.id),
-                Map.of("name", user.name, "publish", topics.publish(), "subscribe", topics.subscribe()));
-        return new Created(
-                user,
-                group,
-                regions.home(accounts.get(scope, account).homeRegion).mqttUrl().orElse(null));
+        String url =
+                regions.home(accounts.get(scope, account).homeRegion).mqttUrl().orElse(null);
+        return Outcome.of(new Created(user, group, url))
+                .audited("mqtt_device.created", path(user.id), details(user, topics));
+    }
+
+    private static Map<String, ?> details(UserEntity user, DeviceTopics topics) {
+        return Map.of("name", user.name, "publish", topics.publish(), "subscribe", topics.subscribe());
     }
 
     /** A device that gets no password is deleted, so that the request can be repeated with the same name. */
@@ -391,7 +369,7 @@ public class DeviceResource {
             if (!created.group().synced()) {
                 reconciler.now(user.orgId, user.accountId);
             }
-            return issuing.issue(user.id, new Issuing.Wish(null, null, null));
+            return issuing.issue(user.id, new Issuing.Options(null, null, null));
         } catch (RuntimeException failed) {
             tenancy.onResource(request.principal(), user.accountId, scope -> {
                 users.bury(scope, user.id, 0);

@@ -1,24 +1,20 @@
 package io.penstock.controlplane.provisioning.credential;
 
-import io.penstock.controlplane.clients.command.DryRun;
-import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.command.Commands;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
@@ -53,7 +49,6 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** Signing-key groups. */
@@ -77,10 +72,7 @@ public class GroupResource {
     private final SyncQueue queue;
     private final Locator locator;
     private final Commands commands;
-    private final DryRuns dryRuns;
     private final Paging paging;
-    private final Idempotency idempotency;
-    private final Audit audit;
     private final Clock clock;
 
     GroupResource(
@@ -96,10 +88,7 @@ public class GroupResource {
             SyncQueue queue,
             Locator locator,
             Commands commands,
-            DryRuns dryRuns,
             Paging paging,
-            Idempotency idempotency,
-            Audit audit,
             Clock clock) {
         this.request = request;
         this.tenancy = tenancy;
@@ -113,10 +102,7 @@ public class GroupResource {
         this.queue = queue;
         this.locator = locator;
         this.commands = commands;
-        this.dryRuns = dryRuns;
         this.paging = paging;
-        this.idempotency = idempotency;
-        this.audit = audit;
         this.clock = clock;
     }
 
@@ -176,20 +162,23 @@ public class GroupResource {
     @Requires(Permission.SIGNING_KEYS_WRITE)
     @Path("/accounts/{account}/signing-key-groups")
     @Consumes("application/json")
-    @Endpoint(id = "createSigningKeyGroup", summary = "Create a signing-key group", parameters = "IdemKey")
+    @Endpoint(
+            id = "createSigningKeyGroup",
+            summary = "Create a signing-key group",
+            dryRun = true,
+            parameters = "IdemKey")
     @Returns(status = 201)
     public RestResponse<CredentialViews.SigningKeyGroup> create(
-            @PathParam("account") String account,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<SigningKeyGroupCreate> body) {
+            @PathParam("account") String account, Body<SigningKeyGroupCreate> body) {
         SigningKeyGroupCreate form = body.read();
         check.validate(form.template());
-        Function<Scope, Outcome<CredentialViews.SigningKeyGroup>> work = scope -> {
-            accounts.get(scope, account);
-            return Outcome.of(views.group(factory.createGroup(
-                    scope, account, factory.nextGroupId(), form.name(), form.description(), form.template())));
-        };
-        return commands.create(account, dryRun, body.bytes(), "/v1/signing-key-groups/", work);
+        return commands.inTransaction(account, scope -> {
+                    accounts.get(scope, account);
+                    return Outcome.of(views.group(factory.createGroup(
+                            scope, account, factory.nextGroupId(), form.name(), form.description(), form.template())));
+                })
+                .once(body)
+                .created("/v1/signing-key-groups/");
     }
 
     @GET
@@ -197,8 +186,7 @@ public class GroupResource {
     @Path("/signing-key-groups/{group}")
     @Endpoint(id = "getSigningKeyGroup", summary = "Read a signing-key group")
     public RestResponse<CredentialViews.SigningKeyGroup> get(@PathParam("group") String id) {
-        return Etags.ok(tenancy.onResource(
-                request.principal(), id, scope -> views.group(load(scope, id, Permission.SIGNING_KEYS_READ))));
+        return Etags.ok(find(id));
     }
 
     @PATCH
@@ -210,21 +198,19 @@ public class GroupResource {
             summary = "Change a signing-key group",
             description = "A changed template closes the connections of the group's users; clients reconnect with "
                     + "the new rights.",
+            dryRun = true,
             parameters = "IfMatchRequired")
     public RestResponse<CredentialViews.SigningKeyGroup> update(
-            @PathParam("group") String id,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<SigningKeyGroupPatch> body) {
+            @PathParam("group") String id, @HeaderParam("If-Match") String ifMatch, Body<SigningKeyGroupPatch> body) {
         SigningKeyGroupPatch patch = body.read();
         check.validate(patch.template());
-        Function<Scope, Outcome<CredentialViews.SigningKeyGroup>> work = scope -> change(scope, id, ifMatch, patch);
-        return commands.update(id, dryRun, work);
+        return commands.inTransaction(id, scope -> change(scope, id, ifMatch, patch))
+                .ok();
     }
 
     private Outcome<CredentialViews.SigningKeyGroup> change(
             Scope scope, String id, String ifMatch, SigningKeyGroupPatch patch) {
-        GroupEntity row = load(scope, id, Permission.SIGNING_KEYS_WRITE);
+        GroupEntity row = groups.get(scope, id);
         Etags.require(ifMatch, Etags.ofVersion(row.version));
         CredentialViews.SigningKeyGroup before = views.group(row);
         row.name = patch.name() == null ? row.name : patch.name();
@@ -233,7 +219,7 @@ public class GroupResource {
                 ? row.template
                 : factory.write(patch.template().orPresetsOf(before.template()).withDefaults());
         Outcome<CredentialViews.SigningKeyGroup> outcome = Outcome.changed(before, views.group(row));
-        if (dryRuns.view(outcome).changes().isEmpty()) {
+        if (commands.changes(outcome).isEmpty()) {
             return outcome;
         }
         row.desiredGeneration++;
@@ -242,12 +228,11 @@ public class GroupResource {
         row.updatedAt = clock.instant();
         groups.flush();
         queue.enqueue(scope.orgId(), row.accountId);
-        audit.success(
-                scope,
-                "signing_key_group.updated",
-                "/v1/signing-key-groups/" + id,
-                Map.of("name", row.name, "template_changed", patch.template() != null));
-        outcome = Outcome.changed(before, views.group(row));
+        outcome = Outcome.changed(before, views.group(row))
+                .audited(
+                        "signing_key_group.updated",
+                        "/v1/signing-key-groups/" + id,
+                        Map.of("name", row.name, "template_changed", patch.template() != null));
         boolean disconnects = !before.template().equals(outcome.after().template()) && before.userCount() > 0;
         return disconnects
                 ? outcome.affecting(Map.of("users", before.userCount()))
@@ -259,40 +244,37 @@ public class GroupResource {
     @Requires(Permission.SIGNING_KEYS_WRITE)
     @Path("/signing-key-groups/{group}/actions/rotate")
     @Consumes("application/json")
-    @Endpoint(id = "rotateSigningKey", summary = "Make a new signing key", parameters = "IdemKey")
+    @Endpoint(id = "rotateSigningKey", summary = "Make a new signing key", dryRun = true, parameters = "IdemKey")
     public RestResponse<CredentialViews.SigningKeyGroup> rotate(
-            @PathParam("group") String id, @QueryParam("dry_run") boolean dryRun, Body<RotateKeyRequest> body) {
+            @PathParam("group") String id, Body<RotateKeyRequest> body) {
         RotateKeyRequest form = body.read();
         Duration overlap = form.overlap() == null
                 ? DEFAULT_OVERLAP
                 : Issuing.span("overlap", form.overlap(), Duration.ZERO, LONGEST_OVERLAP, "from 0s to 8760h");
-        CredentialViews.SigningKeyGroup before = tenancy.onResource(
-                request.principal(), id, scope -> views.group(load(scope, id, Permission.SIGNING_KEYS_WRITE)));
-        if (dryRun) {
-            return DryRuns.answer(DryRun.action(
-                    Map.of("users", before.userCount()),
-                    "JWTs signed with the present key are good for another " + overlap.toHours()
-                            + " hours; issue new ones before that."));
-        }
-        return idempotency.once(body.bytes(), () -> {
-            accountService.rotateGroup(
-                    new AccountService.Reason(
-                            request.principal().userId(), "signing_key_group.rotate", request.requestId()),
-                    before.accountId(),
-                    id,
-                    overlap.toSeconds());
-            CredentialViews.SigningKeyGroup group = tenancy.onResource(request.principal(), id, scope -> {
-                GroupEntity row = load(scope, id, Permission.SIGNING_KEYS_WRITE);
-                queue.enqueue(scope.orgId(), row.accountId);
-                audit.success(
-                        scope,
-                        "signing_key_group.rotated",
-                        "/v1/signing-key-groups/" + id,
-                        Map.of("name", row.name, "overlap_seconds", overlap.toSeconds()));
-                return views.group(row);
-            });
-            return new Answer<>(200, group, group, group.etag(), null);
-        });
+        CredentialViews.SigningKeyGroup before = find(id);
+        return commands.of(() -> {
+                    accountService.rotateGroup(
+                            new AccountService.Reason(
+                                    request.principal().userId(), "signing_key_group.rotate", request.requestId()),
+                            before.accountId(),
+                            id,
+                            overlap.toSeconds());
+                    return commands.commit(id, scope -> {
+                        GroupEntity row = groups.get(scope, id);
+                        queue.enqueue(scope.orgId(), row.accountId);
+                        return Outcome.of(views.group(row))
+                                .audited(
+                                        "signing_key_group.rotated",
+                                        "/v1/signing-key-groups/" + id,
+                                        Map.of("name", row.name, "overlap_seconds", overlap.toSeconds()));
+                    });
+                })
+                .plan(() -> DryRun.action(
+                        Map.of("users", before.userCount()),
+                        "JWTs signed with the present key are good for another " + overlap.toHours()
+                                + " hours; issue new ones before that."))
+                .once(body)
+                .ok();
     }
 
     @DELETE
@@ -301,33 +283,35 @@ public class GroupResource {
     @Endpoint(
             id = "deleteSigningKeyGroup",
             summary = "Delete a signing-key group without users",
+            dryRun = true,
             parameters = "IfMatchRequired")
-    public RestResponse<Object> delete(
-            @PathParam("group") String id,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun) {
-        GroupEntity group = tenancy.onResource(request.principal(), id, scope -> removable(scope, id, ifMatch));
-        if (dryRun) {
-            return DryRuns.answer(dryRuns.of(id, scope -> Outcome.deleted(views.group(removable(scope, id, ifMatch)))));
-        }
-        // The keys go first: a row without keys can be deleted again, keys without a row would sign unseen.
-        accountService.deleteGroup(
-                new AccountService.Reason(
-                        request.principal().userId(), "signing_key_group.delete", request.requestId()),
-                group.accountId,
-                id);
-        tenancy.onResource(request.principal(), id, scope -> {
-            groups.deleteById(id);
-            locator.remove(id);
-            audit.success(
-                    scope, "signing_key_group.deleted", "/v1/signing-key-groups/" + id, Map.of("name", group.name));
-            return null;
-        });
-        return RestResponse.noContent();
+    public RestResponse<Object> delete(@PathParam("group") String id, @HeaderParam("If-Match") String ifMatch) {
+        GroupEntity group =
+                tenancy.onResource(request.principal(), id, scope -> removable(request.authorize(scope), id, ifMatch));
+        return commands.staged(() -> {
+                    // The keys go first: a row without keys can be deleted again, keys without a row would sign unseen.
+                    accountService.deleteGroup(
+                            new AccountService.Reason(
+                                    request.principal().userId(), "signing_key_group.delete", request.requestId()),
+                            group.accountId,
+                            id);
+                    return commands.inTransaction(id, scope -> {
+                        groups.deleteById(id);
+                        locator.remove(id);
+                        return Outcome.of(null)
+                                .audited(
+                                        "signing_key_group.deleted",
+                                        "/v1/signing-key-groups/" + id,
+                                        Map.of("name", group.name));
+                    });
+                })
+                .plan(() ->
+                        commands.rolledBack(id, scope -> Outcome.deleted(views.group(removable(scope, id, ifMatch)))))
+                .noContent();
     }
 
     private GroupEntity removable(Scope scope, String id, String ifMatch) {
-        GroupEntity row = load(scope, id, Permission.SIGNING_KEYS_WRITE);
+        GroupEntity row = groups.get(scope, id);
         Etags.require(ifMatch, Etags.ofVersion(row.version));
         long left = users.count("groupId", id);
         if (left > 0) {
@@ -338,9 +322,8 @@ public class GroupResource {
         return row;
     }
 
-    private GroupEntity load(Scope scope, String id, Permission needed) {
-        GroupEntity row = groups.get(scope, id);
-        scope.require(needed);
-        return row;
+    private CredentialViews.SigningKeyGroup find(String id) {
+        return tenancy.onResource(
+                request.principal(), id, scope -> views.group(groups.get(request.authorize(scope), id)));
     }
 }

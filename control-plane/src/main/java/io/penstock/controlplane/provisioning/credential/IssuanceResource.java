@@ -1,16 +1,14 @@
 package io.penstock.controlplane.provisioning.credential;
 
+import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRun;
-import io.penstock.controlplane.platform.web.Answer;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
@@ -22,7 +20,6 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.List;
@@ -44,8 +41,7 @@ public class IssuanceResource {
     private final LedgerMirror ledger;
     private final CredentialViews views;
     private final Paging paging;
-    private final Idempotency idempotency;
-    private final Audit audit;
+    private final Commands commands;
 
     IssuanceResource(
             RequestInfo request,
@@ -57,8 +53,7 @@ public class IssuanceResource {
             LedgerMirror ledger,
             CredentialViews views,
             Paging paging,
-            Idempotency idempotency,
-            Audit audit) {
+            Commands commands) {
         this.request = request;
         this.tenancy = tenancy;
         this.accounts = accounts;
@@ -68,8 +63,7 @@ public class IssuanceResource {
         this.ledger = ledger;
         this.views = views;
         this.paging = paging;
-        this.idempotency = idempotency;
-        this.audit = audit;
+        this.commands = commands;
     }
 
     @GET
@@ -84,26 +78,22 @@ public class IssuanceResource {
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/issuances/{issuance}/actions/revoke")
     @Consumes("application/json")
-    @Endpoint(id = "revokeIssuance", summary = "Revoke the key of one issuance", parameters = "IdemKey")
+    @Endpoint(id = "revokeIssuance", summary = "Revoke the key of one issuance", dryRun = true, parameters = "IdemKey")
     public RestResponse<CredentialViews.Issuance> revokeIssuance(
-            @PathParam("issuance") String id, @QueryParam("dry_run") boolean dryRun, Body<RevokeRequest> body) {
+            @PathParam("issuance") String id, Body<RevokeRequest> body) {
         String reason = body.read().text();
         IssuanceEntity row = tenancy.onResource(request.principal(), id, scope -> issuances.get(scope, id));
-        if (dryRun) {
-            return DryRuns.answer(DryRun.action(Map.of("credentials", "issued".equals(row.state) ? 1L : 0L)));
-        }
-        return idempotency.once(body.bytes(), () -> {
-            int revoked = revoking.revoke("credential.revoke", row.accountId, List.of(id), reason);
-            CredentialViews.Issuance issuance = tenancy.onResource(request.principal(), id, scope -> {
-                audit.success(
-                        scope,
-                        "credential.revoked",
-                        "/v1/users/" + row.userId,
-                        Map.of("user", row.userName, "issuances", revoked, "reason", reason));
-                return views.issuance(issuances.get(scope, id));
-            });
-            return new Answer<>(200, issuance, issuance, null, null);
-        });
+        return commands.of(() -> {
+                    int revoked = revoking.revoke("credential.revoke", row.accountId, List.of(id), reason);
+                    Map<String, ?> details = Map.of("user", row.userName, "issuances", revoked, "reason", reason);
+                    return commands.commit(
+                            id,
+                            scope -> Outcome.of(views.issuance(issuances.get(scope, id)))
+                                    .audited("credential.revoked", "/v1/users/" + row.userId, details));
+                })
+                .plan(() -> DryRun.action(Map.of("credentials", "issued".equals(row.state) ? 1L : 0L)))
+                .once(body)
+                .ok();
     }
 
     @GET

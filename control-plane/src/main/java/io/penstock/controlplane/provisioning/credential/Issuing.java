@@ -1,10 +1,9 @@
 package io.penstock.controlplane.provisioning.credential;
 
-import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.claims.KeyType;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.accountservice.AccountService.Issued;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Permission;
@@ -95,7 +94,7 @@ public class Issuing {
     }
 
     /** What to issue; all may be null. */
-    record Wish(String publicKey, Duration ttl, String issueKey) {}
+    record Options(String publicKey, Duration ttl, String issueKey) {}
 
     private record Plan(String orgId, UserEntity user, GroupEntity group, String issuanceId, Result delivered) {}
 
@@ -116,29 +115,29 @@ public class Issuing {
         throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, "range", rule);
     }
 
-    Result issue(String userId, Wish wish) {
+    Result issue(String userId, Options options) {
         Principal who = request.principal();
-        Plan plan = tenancy.onResource(who, userId, scope -> plan(scope, userId, wish));
-        return plan.delivered() != null ? plan.delivered() : issue(who, plan, wish);
+        Plan plan = tenancy.onResource(who, userId, scope -> plan(scope, userId, options));
+        return plan.delivered() != null ? plan.delivered() : issue(who, plan, options);
     }
 
     /** What would be issued, in a transaction that is undone. */
-    CredentialViews.Issuance planned(Scope scope, String userId, Wish wish) {
-        DryRun.requireKey(KeyType.USER, "public_key", wish.publicKey());
-        Plan plan = plan(scope, userId, wish);
+    CredentialViews.Issuance planned(Scope scope, String userId, Options options) {
+        DryRun.requireKey(KeyType.USER, "public_key", options.publicKey());
+        Plan plan = plan(scope, userId, options);
         return plan.delivered() != null
                 ? plan.delivered().issuance()
                 : views.issuance(issuances.get(scope, plan.issuanceId()));
     }
 
-    private Plan plan(Scope scope, String userId, Wish wish) {
+    private Plan plan(Scope scope, String userId, Options options) {
         scope.require(Permission.CREDENTIALS_WRITE);
         UserEntity user = users.get(scope, userId);
         if (user.disabled) {
             throw ProblemException.of(ErrorCode.STATE_CONFLICT, "The user is disabled. Set disabled to false first.");
         }
         Optional<IssuanceEntity> earlier =
-                wish.issueKey() == null ? Optional.empty() : issuances.ofIssueKey(userId, wish.issueKey());
+                options.issueKey() == null ? Optional.empty() : issuances.ofIssueKey(userId, options.issueKey());
         if (earlier.isPresent()) {
             Result delivered = new Result(views.user(user), views.issuance(earlier.get()), null, null, null);
             return new Plan(scope.orgId(), user, null, earlier.get().id, delivered);
@@ -155,7 +154,7 @@ public class Issuing {
         row.channel = channel(scope.principal());
         row.issuedBy = scope.principal().label();
         row.issuedAt = clock.instant();
-        row.issueKey = wish.issueKey();
+        row.issueKey = options.issueKey();
         locator.add(row.id, scope.orgId(), user.accountId);
         issuances.persistAndFlush(row);
         return new Plan(scope.orgId(), user, groups.get(scope, user.groupId), row.id, null);
@@ -165,14 +164,14 @@ public class Issuing {
         return who.token() == null ? "console" : "api";
     }
 
-    private static Duration life(UserEntity user, Wish wish) {
-        if (wish.ttl() != null) {
-            return wish.ttl();
+    private static Duration life(UserEntity user, Options options) {
+        if (options.ttl() != null) {
+            return options.ttl();
         }
         return user.jwtTtl == null ? DEFAULT_TTL : Durations.parse(user.jwtTtl);
     }
 
-    private Result issue(Principal who, Plan plan, Wish wish) {
+    private Result issue(Principal who, Plan plan, Options options) {
         try {
             if (plan.group().publicKey == null) {
                 reconciler.now(plan.orgId(), plan.user().accountId);
@@ -185,10 +184,10 @@ public class Issuing {
                             plan.user().id,
                             plan.issuanceId(),
                             plan.user().name,
-                            wish.publicKey(),
+                            options.publicKey(),
                             UserTags.read(plan.user().tags),
                             plan.user().rateLimits,
-                            life(plan.user(), wish).toSeconds(),
+                            life(plan.user(), options).toSeconds(),
                             channel(who),
                             who.userId()));
             return settle(who, plan, issued);

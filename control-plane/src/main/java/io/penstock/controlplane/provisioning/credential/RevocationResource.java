@@ -1,21 +1,19 @@
 package io.penstock.controlplane.provisioning.credential;
 
-import io.penstock.controlplane.clients.command.DryRun;
-import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.claims.KeyType;
 import io.penstock.controlplane.clients.accountservice.AccountService;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.DryRun;
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
@@ -35,7 +33,6 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Clock;
@@ -58,9 +55,8 @@ public class RevocationResource {
     private final AccountRepository accounts;
     private final IssuanceRepository issuances;
     private final AccountService accountService;
-    private final Audit audit;
     private final Paging paging;
-    private final Idempotency idempotency;
+    private final Commands commands;
     private final Clock clock;
 
     RevocationResource(
@@ -69,18 +65,16 @@ public class RevocationResource {
             AccountRepository accounts,
             IssuanceRepository issuances,
             AccountService accountService,
-            Audit audit,
             Paging paging,
-            Idempotency idempotency,
+            Commands commands,
             Clock clock) {
         this.request = request;
         this.tenancy = tenancy;
         this.accounts = accounts;
         this.issuances = issuances;
         this.accountService = accountService;
-        this.audit = audit;
         this.paging = paging;
-        this.idempotency = idempotency;
+        this.commands = commands;
         this.clock = clock;
     }
 
@@ -126,44 +120,46 @@ public class RevocationResource {
     @POST
     @Requires(Permission.CREDENTIALS_WRITE)
     @Consumes("application/json")
-    @Endpoint(id = "createRevocation", summary = "Revoke JWTs of a user key", parameters = "IdemKey")
+    @Endpoint(id = "createRevocation", summary = "Revoke JWTs of a user key", dryRun = true, parameters = "IdemKey")
     @Returns(
             status = 201,
             headers = {"ETag", "Location"})
-    public RestResponse<Revocation> create(
-            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<RevocationCreate> body) {
+    public RestResponse<Revocation> create(@PathParam("account") String account, Body<RevocationCreate> body) {
         RevocationCreate form = body.read();
         if (form.before() != null && form.before().isAfter(clock.instant())) {
             throw ProblemException.invalidField(
                     ErrorCode.VALIDATION_FAILED, "before", "past", "a time that is not in the future");
         }
         check(account);
-        if (dryRun) {
-            DryRun.requireKey(KeyType.USER, "public_key", "*".equals(form.publicKey()) ? null : form.publicKey());
-            long going = voided(account, form.publicKey(), form.before()).size();
-            return DryRuns.answer(
-                    DryRun.action(Map.of("credentials", going), "Connections with these JWTs are closed."));
-        }
-        return idempotency.once(body.bytes(), () -> {
-            String reason = form.reason() == null ? "" : form.reason();
-            Instant before =
-                    accountService.revoke(why("revocation.create"), account, form.publicKey(), reason, form.before());
-            tenancy.onResource(request.principal(), account, scope -> {
-                for (IssuanceEntity one : goodUntil(account, form.publicKey(), before)) {
-                    IssuanceEntity row = issuances.get(scope, one.id);
-                    row.state = "revoked";
-                    row.revokedAt = clock.instant();
-                }
-                audit.success(
-                        scope,
-                        "revocation.created",
-                        path(account, form.publicKey()),
-                        Map.of("before", ApiJson.format(before), "reason", reason));
-                return null;
-            });
-            Revocation made = view(account, find(account, form.publicKey()));
-            return Answer.created(made, null, path(account, form.publicKey()));
+        return commands.of(() -> revoke(account, form))
+                .plan(() -> {
+                    DryRun.requireKey(
+                            KeyType.USER, "public_key", "*".equals(form.publicKey()) ? null : form.publicKey());
+                    long going =
+                            voided(account, form.publicKey(), form.before()).size();
+                    return DryRun.action(Map.of("credentials", going), "Connections with these JWTs are closed.");
+                })
+                .once(body)
+                .created(_ -> path(account, form.publicKey()));
+    }
+
+    private Revocation revoke(String account, RevocationCreate form) {
+        String reason = form.reason() == null ? "" : form.reason();
+        Instant before =
+                accountService.revoke(why("revocation.create"), account, form.publicKey(), reason, form.before());
+        commands.commit(account, scope -> {
+            for (IssuanceEntity one : goodUntil(account, form.publicKey(), before)) {
+                IssuanceEntity row = issuances.get(scope, one.id);
+                row.state = "revoked";
+                row.revokedAt = clock.instant();
+            }
+            return Outcome.of(null)
+                    .audited(
+                            "revocation.created",
+                            path(account, form.publicKey()),
+                            Map.of("before", ApiJson.format(before), "reason", reason));
         });
+        return view(account, find(account, form.publicKey()));
     }
 
     @GET
@@ -179,11 +175,11 @@ public class RevocationResource {
     @DELETE
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/{nkey}")
-    @Endpoint(id = "deleteRevocation", summary = "Take a revocation back; refused while a JWT would be good again")
-    public RestResponse<Object> delete(
-            @PathParam("account") String account,
-            @PathParam("nkey") String key,
-            @QueryParam("dry_run") boolean dryRun) {
+    @Endpoint(
+            id = "deleteRevocation",
+            summary = "Take a revocation back; refused while a JWT would be good again",
+            dryRun = true)
+    public RestResponse<Object> delete(@PathParam("account") String account, @PathParam("nkey") String key) {
         check(account);
         Revocation there = view(account, find(account, key));
         if (there.validUntil() != null) {
@@ -193,15 +189,13 @@ public class RevocationResource {
                                     + ". Until then the revocation stays.")
                     .param("valid_until", ApiJson.format(there.validUntil()));
         }
-        if (dryRun) {
-            return DryRuns.answer(DryRun.action(Map.of()));
-        }
-        accountService.liftRevocation(why("revocation.delete"), account, key);
-        tenancy.onResource(request.principal(), account, scope -> {
-            audit.success(scope, "revocation.deleted", path(account, key), Map.of());
-            return null;
-        });
-        return RestResponse.noContent();
+        return commands.staged(() -> {
+                    accountService.liftRevocation(why("revocation.delete"), account, key);
+                    return commands.inTransaction(
+                            account, _ -> Outcome.of(null).audited("revocation.deleted", path(account, key), Map.of()));
+                })
+                .plan(() -> DryRun.action(Map.of()))
+                .noContent();
     }
 
     private void check(String account) {

@@ -130,12 +130,14 @@ public class Users {
         if (!changed.isEmpty()) {
             row.updatedAt = clock.instant();
             users.flush();
-            audit.success(scope, "user.updated", "/v1/users/" + id, Audit.named(row.name, changed));
         }
         if (changed.containsKey("tags")) {
             topicChanges.note(scope, row);
         }
         Outcome<CredentialViews.User> outcome = Outcome.changed(before, views.user(row));
+        if (!changed.isEmpty()) {
+            outcome = outcome.audited("user.updated", "/v1/users/" + id, Audit.named(row.name, changed));
+        }
         if (changed.containsKey("rate_limits") && !issuances.open(id).isEmpty()) {
             outcome = outcome.warning(
                     "Credentials that are already issued keep their rate limits. Rotate them to apply the new ones.");
@@ -179,6 +181,16 @@ public class Users {
         return open == 0
                 ? outcome
                 : outcome.affecting(Map.of("credentials", open)).warning("Everything issued to the user is revoked.");
+    }
+
+    /** Records that everything issued to the user was revoked. */
+    Outcome<CredentialViews.User> markRevoked(Scope scope, String id, int revoked, String reason) {
+        UserEntity row = users.get(scope, id);
+        row.state = "revoked";
+        row.updatedAt = clock.instant();
+        users.flush();
+        Map<String, ?> details = Map.of("user", row.name, "issuances", revoked, "reason", reason);
+        return Outcome.of(views.user(row)).audited("credential.revoked", "/v1/users/" + id, details);
     }
 
     /** After everything issued was revoked. The row stays for the ledger, without a group. */

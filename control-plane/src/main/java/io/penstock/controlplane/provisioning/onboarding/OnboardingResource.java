@@ -2,6 +2,8 @@ package io.penstock.controlplane.provisioning.onboarding;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
@@ -44,6 +46,7 @@ public class OnboardingResource {
     private final IssuanceRepository issuances;
     private final LedgerMirror ledger;
     private final JetStream jetStream;
+    private final Commands commands;
     private final Clock clock;
 
     OnboardingResource(
@@ -53,6 +56,7 @@ public class OnboardingResource {
             IssuanceRepository issuances,
             LedgerMirror ledger,
             JetStream jetStream,
+            Commands commands,
             Clock clock) {
         this.request = request;
         this.tenancy = tenancy;
@@ -60,6 +64,7 @@ public class OnboardingResource {
         this.issuances = issuances;
         this.ledger = ledger;
         this.jetStream = jetStream;
+        this.commands = commands;
         this.clock = clock;
     }
 
@@ -92,11 +97,8 @@ public class OnboardingResource {
     @Requires(Permission.ACCOUNTS_READ)
     @Endpoint(id = "getOnboarding", summary = "Onboarding checklist")
     public Onboarding get(@PathParam("account") String id) {
-        AccountEntity account = tenancy.onResource(request.principal(), id, scope -> {
-            AccountEntity row = accounts.get(scope, id);
-            scope.require(Permission.ACCOUNTS_READ);
-            return row;
-        });
+        AccountEntity account =
+                tenancy.onResource(request.principal(), id, scope -> accounts.get(request.authorize(scope), id));
         ledger.refresh(account.orgId, id);
         Facts facts = tenancy.onResource(
                 request.principal(), id, scope -> new Facts(accounts.get(scope, id), issuances.ofAccount(id)));
@@ -108,13 +110,12 @@ public class OnboardingResource {
     @Path("/dismiss")
     @Endpoint(id = "dismissOnboarding", summary = "Hide the checklist")
     public Onboarding dismiss(@PathParam("account") String id) {
-        tenancy.onResource(request.principal(), id, scope -> {
+        commands.commit(id, scope -> {
             AccountEntity row = accounts.get(scope, id);
-            scope.require(Permission.ACCOUNTS_READ);
             if (row.onboardingDismissedAt == null) {
                 row.onboardingDismissedAt = clock.instant();
             }
-            return null;
+            return Outcome.of(null);
         });
         return get(id);
     }

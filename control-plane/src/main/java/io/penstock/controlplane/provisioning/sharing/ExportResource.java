@@ -2,14 +2,12 @@ package io.penstock.controlplane.provisioning.sharing;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.Commands;
-import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
@@ -44,7 +42,6 @@ import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** Exports of accounts. */
@@ -236,13 +233,13 @@ public class ExportResource {
     @Requires(Permission.SHARING_WRITE)
     @Path("/accounts/{account}/exports")
     @Consumes("application/json")
-    @Endpoint(id = "createExport", summary = "Create an export", parameters = "IdemKey")
+    @Endpoint(id = "createExport", summary = "Create an export", dryRun = true, parameters = "IdemKey")
     @Returns(status = 201)
-    public RestResponse<Export> create(
-            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<ExportCreate> body) {
+    public RestResponse<Export> create(@PathParam("account") String account, Body<ExportCreate> body) {
         ExportCreate form = body.read();
-        Function<Scope, Outcome<Export>> work = scope -> exports.create(scope, account, form);
-        return commands.create(account, dryRun, body.bytes(), "/v1/exports/", work);
+        return commands.inTransaction(account, scope -> exports.create(scope, account, form))
+                .once(body)
+                .created("/v1/exports/");
     }
 
     @GET
@@ -257,28 +254,23 @@ public class ExportResource {
     @Requires(Permission.SHARING_WRITE)
     @Path("/exports/{export}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    @Endpoint(id = "updateExport", summary = "Change an export", parameters = "IfMatchRequired")
+    @Endpoint(id = "updateExport", summary = "Change an export", dryRun = true, parameters = "IfMatchRequired")
     public RestResponse<Export> update(
-            @PathParam("export") String id,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<ExportPatch> body) {
+            @PathParam("export") String id, @HeaderParam("If-Match") String ifMatch, Body<ExportPatch> body) {
         ObjectNode raw = body.object();
         ExportPatch patch = body.read();
-        Function<Scope, Outcome<Export>> work = scope -> exports.update(scope, id, ifMatch, raw, patch);
-        return commands.update(id, dryRun, work);
+        return commands.inTransaction(id, scope -> exports.update(scope, id, ifMatch, raw, patch))
+                .ok();
     }
 
     @DELETE
     @Requires(Permission.SHARING_WRITE)
     @Path("/exports/{export}")
-    @Endpoint(id = "deleteExport", summary = "Delete an export", parameters = "IfMatchRequired")
-    public RestResponse<Object> delete(
-            @PathParam("export") String id,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun) {
+    @Endpoint(id = "deleteExport", summary = "Delete an export", dryRun = true, parameters = "IfMatchRequired")
+    public RestResponse<Object> delete(@PathParam("export") String id, @HeaderParam("If-Match") String ifMatch) {
         List<AccountTouch.Importer> importers = new ArrayList<>();
-        Function<Scope, Outcome<Export>> work = scope -> exports.delete(scope, id, ifMatch, importers);
-        return commands.delete(id, dryRun, work, () -> accountTouch.importers(importers));
+        return commands.inTransaction(id, scope -> exports.delete(scope, id, ifMatch, importers))
+                .then(_ -> accountTouch.importers(importers))
+                .noContent();
     }
 }

@@ -2,7 +2,6 @@ package io.penstock.controlplane.provisioning.sharing;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.Outcome;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Scope;
@@ -30,7 +29,6 @@ public class Exports {
     private final AccountTouch accountTouch;
     private final DueTasks due;
     private final Locator locator;
-    private final Audit audit;
     private final Ids ids;
     private final Clock clock;
 
@@ -43,7 +41,6 @@ public class Exports {
             AccountTouch accountTouch,
             DueTasks due,
             Locator locator,
-            Audit audit,
             Ids ids,
             Clock clock) {
         this.accounts = accounts;
@@ -54,7 +51,6 @@ public class Exports {
         this.accountTouch = accountTouch;
         this.due = due;
         this.locator = locator;
-        this.audit = audit;
         this.ids = ids;
         this.clock = clock;
     }
@@ -84,20 +80,19 @@ public class Exports {
         row.generation = accountTouch.touch(scope.orgId(), accountId);
         locator.add(row.id, scope.orgId(), accountId);
         exports.persistAndFlush(row);
-        audit.success(
-                scope,
-                "export.created",
-                "/v1/exports/" + row.id,
-                Map.of(
-                        "name",
-                        row.name,
-                        "subject",
-                        row.subject,
-                        "type",
-                        row.type,
-                        "token_required",
-                        row.tokenRequired));
-        return Outcome.of(view(row, 0));
+        return Outcome.of(view(row, 0))
+                .audited(
+                        "export.created",
+                        "/v1/exports/" + row.id,
+                        Map.of(
+                                "name",
+                                row.name,
+                                "subject",
+                                row.subject,
+                                "type",
+                                row.type,
+                                "token_required",
+                                row.tokenRequired));
     }
 
     /** `raw` tells null, which resets, from absent, which leaves. */
@@ -141,8 +136,8 @@ public class Exports {
             // The activations say the old subject. They are made anew by the background, which can try until it works.
             due.add(scope, ShareReissue.KIND, id, row.accountId, clock.instant());
         }
-        audit.success(scope, "export.updated", "/v1/exports/" + id, Map.of("name", row.name, "subject", row.subject));
-        Outcome<ExportResource.Export> outcome = Outcome.changed(before, view(row));
+        Outcome<ExportResource.Export> outcome = Outcome.changed(before, view(row))
+                .audited("export.updated", "/v1/exports/" + id, Map.of("name", row.name, "subject", row.subject));
         return before.subject().equals(row.subject) || live.isEmpty()
                 ? outcome
                 : outcome.affecting(Map.of("imports", (long) live.size()))
@@ -168,8 +163,8 @@ public class Exports {
         locator.remove(id);
         accountTouch.touch(scope.orgId(), row.accountId);
         exports.flush();
-        audit.success(scope, "export.deleted", "/v1/exports/" + id, Map.of("name", row.name, "shares", live));
-        Outcome<ExportResource.Export> outcome = Outcome.deleted(before);
+        Outcome<ExportResource.Export> outcome = Outcome.deleted(before)
+                .audited("export.deleted", "/v1/exports/" + id, Map.of("name", row.name, "shares", live));
         return live == 0
                 ? outcome
                 : outcome.affecting(Map.of("shares", live, "imports", (long) importers.size()))

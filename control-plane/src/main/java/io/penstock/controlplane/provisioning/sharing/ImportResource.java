@@ -2,14 +2,12 @@ package io.penstock.controlplane.provisioning.sharing;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.Commands;
-import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
@@ -40,7 +38,6 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.Function;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** Imports of accounts. */
@@ -213,14 +210,14 @@ public class ImportResource {
     @Requires(Permission.SHARING_WRITE)
     @Path("/accounts/{account}/imports")
     @Consumes("application/json")
-    @Endpoint(id = "createImport", summary = "Create an import", parameters = "IdemKey")
+    @Endpoint(id = "createImport", summary = "Create an import", dryRun = true, parameters = "IdemKey")
     @Returns(status = 201)
-    public RestResponse<Import> create(
-            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<ImportCreate> body) {
+    public RestResponse<Import> create(@PathParam("account") String account, Body<ImportCreate> body) {
         ImportCreate form = body.read();
         newAccounts.awaitKeys(account, _ -> account, form.remoteAccountId());
-        Function<Scope, Outcome<Import>> work = scope -> imports.create(scope, account, form);
-        return commands.create(account, dryRun, body.bytes(), "/v1/imports/", work);
+        return commands.inTransaction(account, scope -> imports.create(scope, account, form))
+                .once(body)
+                .created("/v1/imports/");
     }
 
     @GET
@@ -236,27 +233,21 @@ public class ImportResource {
     @Requires(Permission.SHARING_WRITE)
     @Path("/imports/{import}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    @Endpoint(id = "updateImport", summary = "Change an import", parameters = "IfMatchRequired")
+    @Endpoint(id = "updateImport", summary = "Change an import", dryRun = true, parameters = "IfMatchRequired")
     public RestResponse<Import> update(
-            @PathParam("import") String id,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<ImportPatch> body) {
+            @PathParam("import") String id, @HeaderParam("If-Match") String ifMatch, Body<ImportPatch> body) {
         ObjectNode raw = body.object();
         ImportPatch patch = body.read();
-        Function<Scope, Outcome<Import>> work = scope -> imports.update(scope, id, ifMatch, raw, patch);
-        return commands.update(id, dryRun, work);
+        return commands.inTransaction(id, scope -> imports.update(scope, id, ifMatch, raw, patch))
+                .ok();
     }
 
     @DELETE
     @Requires(Permission.SHARING_WRITE)
     @Path("/imports/{import}")
-    @Endpoint(id = "deleteImport", summary = "Delete an import", parameters = "IfMatchRequired")
-    public RestResponse<Object> delete(
-            @PathParam("import") String id,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun) {
-        Function<Scope, Outcome<Import>> work = scope -> imports.delete(scope, id, ifMatch);
-        return commands.delete(id, dryRun, work);
+    @Endpoint(id = "deleteImport", summary = "Delete an import", dryRun = true, parameters = "IfMatchRequired")
+    public RestResponse<Object> delete(@PathParam("import") String id, @HeaderParam("If-Match") String ifMatch) {
+        return commands.inTransaction(id, scope -> imports.delete(scope, id, ifMatch))
+                .noContent();
     }
 }

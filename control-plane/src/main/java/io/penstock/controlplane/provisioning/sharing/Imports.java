@@ -2,7 +2,6 @@ package io.penstock.controlplane.provisioning.sharing;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.Outcome;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Ids;
@@ -36,7 +35,6 @@ public class Imports {
     private final Offers offers;
     private final AccountTouch accountTouch;
     private final Locator locator;
-    private final Audit audit;
     private final Ids ids;
     private final Clock clock;
 
@@ -50,7 +48,6 @@ public class Imports {
             Offers offers,
             AccountTouch accountTouch,
             Locator locator,
-            Audit audit,
             Ids ids,
             Clock clock) {
         this.accounts = accounts;
@@ -62,7 +59,6 @@ public class Imports {
         this.offers = offers;
         this.accountTouch = accountTouch;
         this.locator = locator;
-        this.audit = audit;
         this.ids = ids;
         this.clock = clock;
     }
@@ -90,12 +86,19 @@ public class Imports {
         refuseCircle(row);
         locator.add(row.id, scope.orgId(), accountId);
         imports.persistAndFlush(row);
-        audit.success(
-                scope,
-                "import.created",
-                "/v1/imports/" + row.id,
-                Map.of("name", row.name, "subject", row.subject, "type", row.type, "remote", row.remotePublicKey));
-        return Outcome.of(view(scope, row));
+        return Outcome.of(view(scope, row))
+                .audited(
+                        "import.created",
+                        "/v1/imports/" + row.id,
+                        Map.of(
+                                "name",
+                                row.name,
+                                "subject",
+                                row.subject,
+                                "type",
+                                row.type,
+                                "remote",
+                                row.remotePublicKey));
     }
 
     private void findSource(Scope scope, AccountEntity account, ImportEntity row, ImportResource.ImportCreate form) {
@@ -273,8 +276,8 @@ public class Imports {
         refuseCircle(row);
         row.updatedAt = clock.instant();
         imports.flush();
-        audit.success(scope, "import.updated", "/v1/imports/" + id, Map.of("name", row.name, "subject", row.subject));
-        return Outcome.changed(before, view(scope, row));
+        return Outcome.changed(before, view(scope, row))
+                .audited("import.updated", "/v1/imports/" + id, Map.of("name", row.name, "subject", row.subject));
     }
 
     private void recheck(Scope scope, AccountEntity account, ImportEntity row) {
@@ -294,8 +297,7 @@ public class Imports {
         locator.remove(id);
         accountTouch.touch(scope.orgId(), row.accountId);
         imports.flush();
-        audit.success(scope, "import.deleted", "/v1/imports/" + id, Map.of("name", row.name));
-        return Outcome.deleted(before);
+        return Outcome.deleted(before).audited("import.deleted", "/v1/imports/" + id, Map.of("name", row.name));
     }
 
     ImportResource.Import view(Scope scope, ImportEntity row) {

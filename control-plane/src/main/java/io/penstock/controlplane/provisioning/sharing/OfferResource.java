@@ -1,18 +1,14 @@
 package io.penstock.controlplane.provisioning.sharing;
 
-import io.penstock.controlplane.platform.web.Answer;
-import io.penstock.controlplane.clients.command.DryRuns;
-import io.penstock.controlplane.clients.command.Outcome;
+import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
@@ -26,11 +22,9 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
-import java.util.function.Function;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** Shares, seen from the account they are offered to. */
@@ -42,23 +36,15 @@ public class OfferResource {
     private final RequestInfo request;
     private final Tenancy tenancy;
     private final Offers offers;
-    private final DryRuns dryRuns;
     private final Paging paging;
-    private final Idempotency idempotency;
+    private final Commands commands;
 
-    OfferResource(
-            RequestInfo request,
-            Tenancy tenancy,
-            Offers offers,
-            DryRuns dryRuns,
-            Paging paging,
-            Idempotency idempotency) {
+    OfferResource(RequestInfo request, Tenancy tenancy, Offers offers, Paging paging, Commands commands) {
         this.request = request;
         this.tenancy = tenancy;
         this.offers = offers;
-        this.dryRuns = dryRuns;
         this.paging = paging;
-        this.idempotency = idempotency;
+        this.commands = commands;
     }
 
     /** A share as its target sees it. */
@@ -126,39 +112,30 @@ public class OfferResource {
     @Requires(Permission.SHARING_WRITE)
     @Path("/{share}/actions/accept")
     @Consumes("application/json")
-    @Endpoint(id = "acceptOffer", summary = "Accept an offer", parameters = "IdemKey")
+    @Endpoint(id = "acceptOffer", summary = "Accept an offer", dryRun = true, parameters = "IdemKey")
     public RestResponse<Offer> accept(
-            @PathParam("account") String account,
-            @PathParam("share") String share,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<Void> body) {
-        return decide(account, share, true, dryRun, body);
+            @PathParam("account") String account, @PathParam("share") String share, Body<Void> body) {
+        return decide(account, share, true, body);
     }
 
     @POST
     @Requires(Permission.SHARING_WRITE)
     @Path("/{share}/actions/decline")
     @Consumes("application/json")
-    @Endpoint(id = "declineOffer", summary = "Decline an offer; its imports stop", parameters = "IdemKey")
+    @Endpoint(
+            id = "declineOffer",
+            summary = "Decline an offer; its imports stop",
+            dryRun = true,
+            parameters = "IdemKey")
     public RestResponse<Offer> decline(
-            @PathParam("account") String account,
-            @PathParam("share") String share,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<Void> body) {
-        return decide(account, share, false, dryRun, body);
+            @PathParam("account") String account, @PathParam("share") String share, Body<Void> body) {
+        return decide(account, share, false, body);
     }
 
-    private RestResponse<Offer> decide(String account, String share, boolean accept, boolean dryRun, Body<Void> body) {
+    private RestResponse<Offer> decide(String account, String share, boolean accept, Body<Void> body) {
         body.requireEmpty();
-        Function<Scope, Outcome<Offer>> work = scope -> offers.decide(scope, account, share, accept);
-        if (dryRun) {
-            return DryRuns.answer(dryRuns.of(account, work));
-        }
-        return idempotency.once(
-                body.bytes(),
-                () -> tenancy.onResource(request.principal(), account, scope -> {
-                    Offer offer = work.apply(scope).after();
-                    return idempotency.settle(new Answer<>(200, offer, offer, offer.etag(), null));
-                }));
+        return commands.inTransaction(account, scope -> offers.decide(scope, account, share, accept))
+                .once(body)
+                .ok();
     }
 }

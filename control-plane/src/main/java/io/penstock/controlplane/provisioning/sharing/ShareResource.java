@@ -1,23 +1,18 @@
 package io.penstock.controlplane.provisioning.sharing;
 
-import io.penstock.controlplane.clients.command.DryRun;
-import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.claims.KeyType;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.command.Commands;
-import io.penstock.controlplane.clients.command.DryRuns;
-import io.penstock.controlplane.clients.command.Outcome;
+import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
@@ -34,13 +29,11 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** Shares, seen from their exporter. */
@@ -58,9 +51,7 @@ public class ShareResource {
     private final AccountService accountService;
     private final AccountTouch accountTouch;
     private final Commands commands;
-    private final DryRuns dryRuns;
     private final Paging paging;
-    private final Idempotency idempotency;
 
     ShareResource(
             RequestInfo request,
@@ -72,9 +63,7 @@ public class ShareResource {
             AccountService accountService,
             AccountTouch accountTouch,
             Commands commands,
-            DryRuns dryRuns,
-            Paging paging,
-            Idempotency idempotency) {
+            Paging paging) {
         this.request = request;
         this.tenancy = tenancy;
         this.newAccounts = newAccounts;
@@ -84,9 +73,7 @@ public class ShareResource {
         this.accountService = accountService;
         this.accountTouch = accountTouch;
         this.commands = commands;
-        this.dryRuns = dryRuns;
         this.paging = paging;
-        this.idempotency = idempotency;
     }
 
     /** A share as its exporter sees it. */
@@ -162,29 +149,28 @@ public class ShareResource {
     @Requires(Permission.SHARING_WRITE)
     @Path("/exports/{export}/shares")
     @Consumes("application/json")
-    @Endpoint(id = "createShare", summary = "Offer an export to an account", parameters = "IdemKey")
+    @Endpoint(id = "createShare", summary = "Offer an export to an account", dryRun = true, parameters = "IdemKey")
     @Returns(status = 201)
-    public RestResponse<Share> create(
-            @PathParam("export") String export, @QueryParam("dry_run") boolean dryRun, Body<ShareCreate> body) {
+    public RestResponse<Share> create(@PathParam("export") String export, Body<ShareCreate> body) {
         ShareCreate form = body.read();
         newAccounts.awaitKeys(export, scope -> exports.get(scope, export).accountId, form.targetAccountId());
-        if (dryRun) {
-            DryRun.requireKey(KeyType.ACCOUNT, "target_public_key", form.targetPublicKey());
-            return DryRuns.answer(
-                    dryRuns.of(export, scope -> shares.write(scope, shares.plan(scope, export, form), "not signed")));
-        }
-        return idempotency.once(body.bytes(), () -> {
-            Shares.Plan plan =
-                    tenancy.onResource(request.principal(), export, scope -> shares.plan(scope, export, form));
-            String token = accountService.activate(
-                    new AccountService.Reason(request.principal().userId(), "share.create", request.requestId()),
-                    plan.exporterAccountId(),
-                    plan.activation());
-            return tenancy.onResource(request.principal(), export, scope -> {
-                Share made = shares.write(scope, plan, token).after();
-                return idempotency.settle(Answer.created("/v1/shares/", made));
-            });
-        });
+        return commands.staged(() -> {
+                    Shares.Plan plan =
+                            tenancy.onResource(request.principal(), export, scope -> shares.plan(scope, export, form));
+                    String token = accountService.activate(
+                            new AccountService.Reason(
+                                    request.principal().userId(), "share.create", request.requestId()),
+                            plan.exporterAccountId(),
+                            plan.activation());
+                    return commands.inTransaction(export, scope -> shares.write(scope, plan, token));
+                })
+                .plan(() -> {
+                    DryRun.requireKey(KeyType.ACCOUNT, "target_public_key", form.targetPublicKey());
+                    return commands.rolledBack(
+                            export, scope -> shares.write(scope, shares.plan(scope, export, form), "not signed"));
+                })
+                .once(body)
+                .created("/v1/shares/");
     }
 
     @GET
@@ -199,13 +185,15 @@ public class ShareResource {
     @DELETE
     @Requires(Permission.SHARING_WRITE)
     @Path("/shares/{share}")
-    @Endpoint(id = "deleteShare", summary = "Take a share back; its imports stop", parameters = "IfMatchRequired")
-    public RestResponse<Object> delete(
-            @PathParam("share") String id,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun) {
+    @Endpoint(
+            id = "deleteShare",
+            summary = "Take a share back; its imports stop",
+            dryRun = true,
+            parameters = "IfMatchRequired")
+    public RestResponse<Object> delete(@PathParam("share") String id, @HeaderParam("If-Match") String ifMatch) {
         List<AccountTouch.Importer> importers = new ArrayList<>();
-        Function<Scope, Outcome<Share>> work = scope -> shares.revoke(scope, id, ifMatch, importers);
-        return commands.delete(id, dryRun, work, () -> accountTouch.importers(importers));
+        return commands.inTransaction(id, scope -> shares.revoke(scope, id, ifMatch, importers))
+                .then(_ -> accountTouch.importers(importers))
+                .noContent();
     }
 }

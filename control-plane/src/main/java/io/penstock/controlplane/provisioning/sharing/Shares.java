@@ -2,7 +2,6 @@ package io.penstock.controlplane.provisioning.sharing;
 
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.command.Outcome;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Durations;
@@ -30,7 +29,6 @@ public class Shares {
     private final ShareRepository shares;
     private final AccountTouch accountTouch;
     private final Locator locator;
-    private final Audit audit;
     private final ShareTargets targets;
     private final Ids ids;
     private final Clock clock;
@@ -41,7 +39,6 @@ public class Shares {
             ShareRepository shares,
             AccountTouch accountTouch,
             Locator locator,
-            Audit audit,
             ShareTargets targets,
             Ids ids,
             Clock clock) {
@@ -50,7 +47,6 @@ public class Shares {
         this.shares = shares;
         this.accountTouch = accountTouch;
         this.locator = locator;
-        this.audit = audit;
         this.targets = targets;
         this.ids = ids;
         this.clock = clock;
@@ -94,20 +90,19 @@ public class Shares {
         row.token = token;
         locator.add(row.id, scope.orgId(), row.accountId);
         shares.persistAndFlush(row);
-        audit.success(
-                scope,
-                "share.created",
-                "/v1/shares/" + row.id,
-                Map.of(
-                        "name",
-                        row.exportName,
-                        "export_id",
-                        row.exportId,
-                        "target",
-                        row.targetPublicKey,
-                        "state",
-                        row.state));
-        return Outcome.of(view(row));
+        return Outcome.of(view(row))
+                .audited(
+                        "share.created",
+                        "/v1/shares/" + row.id,
+                        Map.of(
+                                "name",
+                                row.exportName,
+                                "export_id",
+                                row.exportId,
+                                "target",
+                                row.targetPublicKey,
+                                "state",
+                                row.state));
     }
 
     ShareEntity get(Scope scope, String id) {
@@ -131,12 +126,11 @@ public class Shares {
         row.updatedAt = clock.instant();
         accountTouch.touch(scope.orgId(), row.accountId);
         shares.flush();
-        audit.success(
-                scope,
-                "share.revoked",
-                "/v1/shares/" + id,
-                Map.of("name", row.exportName, "export_id", row.exportId, "target", row.targetPublicKey));
-        Outcome<ShareResource.Share> outcome = Outcome.deleted(before);
+        Outcome<ShareResource.Share> outcome = Outcome.deleted(before)
+                .audited(
+                        "share.revoked",
+                        "/v1/shares/" + id,
+                        Map.of("name", row.exportName, "export_id", row.exportId, "target", row.targetPublicKey));
         return wasAccepted
                 ? outcome.affecting(Map.of("shares", 1L)).warning("Imports through this share stop at once.")
                 : outcome;

@@ -1,16 +1,16 @@
 package io.penstock.controlplane.provisioning.sharing;
 
-import io.penstock.controlplane.platform.web.Answer;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
+import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
@@ -24,11 +24,11 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** Stream shares, seen from the account that they are offered to. */
@@ -41,25 +41,22 @@ public class StreamOfferResource {
     private final Tenancy tenancy;
     private final StreamOffers offers;
     private final SharedMirrors mirrors;
-    private final DryRuns dryRuns;
     private final Paging paging;
-    private final Idempotency idempotency;
+    private final Commands commands;
 
     StreamOfferResource(
             RequestInfo request,
             Tenancy tenancy,
             StreamOffers offers,
             SharedMirrors mirrors,
-            DryRuns dryRuns,
             Paging paging,
-            Idempotency idempotency) {
+            Commands commands) {
         this.request = request;
         this.tenancy = tenancy;
         this.offers = offers;
         this.mirrors = mirrors;
-        this.dryRuns = dryRuns;
         this.paging = paging;
-        this.idempotency = idempotency;
+        this.commands = commands;
     }
 
     /** A stream share as its target sees it. */
@@ -122,53 +119,49 @@ public class StreamOfferResource {
     @Endpoint(
             id = "acceptStreamOffer",
             summary = "Accept a stream offer, and make a mirror if asked",
+            dryRun = true,
             parameters = "IdemKey")
     public RestResponse<StreamOffer> accept(
-            @PathParam("account") String account,
-            @PathParam("stream_share") String id,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<StreamOfferAccept> body) {
+            @PathParam("account") String account, @PathParam("stream_share") String id, Body<StreamOfferAccept> body) {
         StreamOfferAccept form = body.read();
         StreamOffer offer = offer(account, id);
         Optional<SharedMirrors.Mirror> mirror = Optional.ofNullable(form.mirror())
                 .map(settings -> new SharedMirrors.Mirror(account, offer.stream(), offer.external(), settings));
-        if (dryRun) {
-            mirror.ifPresent(one -> mirrors.check(one, Optional.empty()));
-            return DryRuns.answer(dryRuns.of(account, scope -> offers.decide(scope, account, id, true)));
-        }
-        return idempotency.onceResuming(body.bytes(), earlier -> {
-            mirror.ifPresent(one -> mirrors.check(one, earlier));
-            Answer<StreamOffer> accepted = decide(account, id, true);
-            mirror.ifPresent(one -> mirrors.create(one, earlier));
-            return accepted;
-        });
+        Function<Scope, Outcome<StreamOffer>> work = scope -> offers.decide(scope, account, id, true);
+        return commands.resumable(earlier -> {
+                    mirror.ifPresent(one -> mirrors.check(one, earlier));
+                    StreamOffer accepted = commands.commit(account, work);
+                    mirror.ifPresent(one -> mirrors.create(one, earlier));
+                    return accepted;
+                })
+                .plan(() -> {
+                    mirror.ifPresent(one -> mirrors.check(one, Optional.empty()));
+                    return commands.rolledBack(account, work);
+                })
+                .once(body)
+                .ok();
     }
 
     @POST
     @Requires(Permission.SHARING_WRITE)
     @Path("/{stream_share}/actions/decline")
     @Consumes("application/json")
-    @Endpoint(id = "declineStreamOffer", summary = "Decline a stream offer; its mirrors stall", parameters = "IdemKey")
+    @Endpoint(
+            id = "declineStreamOffer",
+            summary = "Decline a stream offer; its mirrors stall",
+            dryRun = true,
+            parameters = "IdemKey")
     public RestResponse<StreamOffer> decline(
-            @PathParam("account") String account,
-            @PathParam("stream_share") String id,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<Void> body) {
+            @PathParam("account") String account, @PathParam("stream_share") String id, Body<Void> body) {
         body.requireEmpty();
-        return dryRun
-                ? DryRuns.answer(dryRuns.of(account, scope -> offers.decide(scope, account, id, false)))
-                : idempotency.once(body.bytes(), () -> decide(account, id, false));
+        Function<Scope, Outcome<StreamOffer>> work = scope -> offers.decide(scope, account, id, false);
+        return commands.of(() -> commands.commit(account, work))
+                .plan(() -> commands.rolledBack(account, work))
+                .once(body)
+                .ok();
     }
 
     private StreamOffer offer(String account, String id) {
         return tenancy.onResource(request.principal(), account, scope -> offers.get(scope, account, id));
-    }
-
-    private Answer<StreamOffer> decide(String account, String id, boolean accept) {
-        StreamOffer offer = tenancy.onResource(
-                request.principal(),
-                account,
-                scope -> offers.decide(scope, account, id, accept).after());
-        return new Answer<>(200, offer, offer, offer.etag(), null);
     }
 }

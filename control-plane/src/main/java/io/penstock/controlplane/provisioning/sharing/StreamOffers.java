@@ -1,7 +1,6 @@
 package io.penstock.controlplane.provisioning.sharing;
 
 import io.penstock.controlplane.clients.command.Outcome;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Paging;
@@ -24,7 +23,6 @@ class StreamOffers {
     private final StreamShareRepository shares;
     private final AccountSharing sharing;
     private final AccountTouch accountTouch;
-    private final Audit audit;
     private final Clock clock;
 
     StreamOffers(
@@ -33,14 +31,12 @@ class StreamOffers {
             StreamShareRepository shares,
             AccountSharing sharing,
             AccountTouch accountTouch,
-            Audit audit,
             Clock clock) {
         this.accounts = accounts;
         this.accountViews = accountViews;
         this.shares = shares;
         this.sharing = sharing;
         this.accountTouch = accountTouch;
-        this.audit = audit;
         this.clock = clock;
     }
 
@@ -81,12 +77,11 @@ class StreamOffers {
         row.importerOrgId = accept ? scope.orgId() : null;
         row.importerAccountId = accept ? accountId : null;
         shares.flush();
-        audit.success(
-                scope,
-                "stream_offer." + state,
-                "/v1/accounts/" + accountId + "/stream-offers/" + id,
-                Map.of("name", row.stream, "exporter", row.exporterPublicKey));
-        Outcome<StreamOfferResource.StreamOffer> outcome = Outcome.changed(before, view(scope, accountId, row));
+        Outcome<StreamOfferResource.StreamOffer> outcome = Outcome.changed(before, view(scope, accountId, row))
+                .audited(
+                        "stream_offer." + state,
+                        "/v1/accounts/" + accountId + "/stream-offers/" + id,
+                        Map.of("name", row.stream, "exporter", row.exporterPublicKey));
         return stops ? outcome.warning("Mirrors and sources that use this offer stall.") : outcome;
     }
 

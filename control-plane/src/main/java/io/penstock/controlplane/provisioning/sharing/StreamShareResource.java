@@ -1,8 +1,6 @@
 package io.penstock.controlplane.provisioning.sharing;
 
-import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.clients.command.Commands;
-import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
@@ -12,7 +10,6 @@ import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Requires;
@@ -57,7 +54,6 @@ public class StreamShareResource {
     private final AccountTouch accountTouch;
     private final Commands commands;
     private final Paging paging;
-    private final Idempotency idempotency;
 
     StreamShareResource(
             RequestInfo request,
@@ -69,8 +65,7 @@ public class StreamShareResource {
             StreamSharing sharing,
             AccountTouch accountTouch,
             Commands commands,
-            Paging paging,
-            Idempotency idempotency) {
+            Paging paging) {
         this.request = request;
         this.tenancy = tenancy;
         this.newAccounts = newAccounts;
@@ -81,7 +76,6 @@ public class StreamShareResource {
         this.accountTouch = accountTouch;
         this.commands = commands;
         this.paging = paging;
-        this.idempotency = idempotency;
     }
 
     /** The prefixes by which a mirror or source reaches its origin. */
@@ -184,17 +178,16 @@ public class StreamShareResource {
             description = "Needs `messages:read` too. Takes two of the owner's `exports` and, once accepted, two of"
                     + " the target's `imports`; they are not listed with the others. The target can read this "
                     + "stream and nothing else.",
+            dryRun = true,
             parameters = "IdemKey")
     @Returns(status = 201)
-    public RestResponse<StreamShare> create(
-            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<StreamShareCreate> body) {
+    public RestResponse<StreamShare> create(@PathParam("account") String account, Body<StreamShareCreate> body) {
         StreamShareCreate form = body.read();
         newAccounts.awaitKeys(account, _ -> account, form.targetAccountId());
-        return dryRun
-                ? DryRuns.answer(sharing.tryShare(account, form))
-                : idempotency.onceResuming(
-                        body.bytes(),
-                        earlier -> Answer.created(PATH, sharing.share(account, form, earlier)));
+        return commands.resumable(earlier -> sharing.share(account, form, earlier))
+                .plan(() -> sharing.tryShare(account, form))
+                .once(body)
+                .created(PATH);
     }
 
     @GET
@@ -213,16 +206,12 @@ public class StreamShareResource {
     @Endpoint(
             id = "deleteStreamShare",
             summary = "Revoke a stream share; its mirrors stall and keep what they have",
+            dryRun = true,
             parameters = "IfMatchRequired")
-    public RestResponse<Object> delete(
-            @PathParam("stream_share") String id,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun) {
+    public RestResponse<Object> delete(@PathParam("stream_share") String id, @HeaderParam("If-Match") String ifMatch) {
         List<AccountTouch.Importer> importers = new ArrayList<>();
-        return commands.delete(
-                id,
-                dryRun,
-                scope -> shares.revoke(scope, id, ifMatch, importers),
-                () -> accountTouch.importers(importers));
+        return commands.inTransaction(id, scope -> shares.revoke(scope, id, ifMatch, importers))
+                .then(_ -> accountTouch.importers(importers))
+                .noContent();
     }
 }

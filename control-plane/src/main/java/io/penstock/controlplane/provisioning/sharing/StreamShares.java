@@ -1,7 +1,6 @@
 package io.penstock.controlplane.provisioning.sharing;
 
 import io.penstock.controlplane.clients.command.Outcome;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
@@ -30,7 +29,6 @@ class StreamShares {
     private final StreamOffers offers;
     private final AccountTouch accountTouch;
     private final Locator locator;
-    private final Audit audit;
     private final Clock clock;
 
     StreamShares(
@@ -42,7 +40,6 @@ class StreamShares {
             StreamOffers offers,
             AccountTouch accountTouch,
             Locator locator,
-            Audit audit,
             Clock clock) {
         this.accounts = accounts;
         this.accountViews = accountViews;
@@ -52,7 +49,6 @@ class StreamShares {
         this.offers = offers;
         this.accountTouch = accountTouch;
         this.locator = locator;
-        this.audit = audit;
         this.clock = clock;
     }
 
@@ -115,12 +111,11 @@ class StreamShares {
         }
         locator.add(row.id, scope.orgId(), row.accountId);
         shares.persistAndFlush(row);
-        audit.success(
-                scope,
-                "stream_share.created",
-                StreamShareResource.PATH + row.id,
-                Map.of("name", row.stream, "target", row.targetPublicKey, "state", row.state));
-        return Outcome.of(view(row));
+        return Outcome.of(view(row))
+                .audited(
+                        "stream_share.created",
+                        StreamShareResource.PATH + row.id,
+                        Map.of("name", row.stream, "target", row.targetPublicKey, "state", row.state));
     }
 
     private void requireRoom(Scope scope, StreamShareEntity row) {
@@ -145,16 +140,15 @@ class StreamShares {
             Scope scope, String id, String ifMatch, List<AccountTouch.Importer> importers) {
         StreamShareEntity row = shares.get(scope, id);
         Etags.require(ifMatch, Etags.ofVersion(row.version));
-        Outcome<StreamShareResource.StreamShare> outcome = Outcome.deleted(view(row));
+        Outcome<StreamShareResource.StreamShare> outcome = Outcome.deleted(view(row))
+                .audited(
+                        "stream_share.revoked",
+                        StreamShareResource.PATH + id,
+                        Map.of("name", row.stream, "target", row.targetPublicKey));
         accountTouch.touch(scope.orgId(), row.accountId);
         shares.delete(row);
         locator.remove(id);
         shares.flush();
-        audit.success(
-                scope,
-                "stream_share.revoked",
-                StreamShareResource.PATH + id,
-                Map.of("name", row.stream, "target", row.targetPublicKey));
         if (row.importerAccountId == null) {
             return outcome;
         }

@@ -3,8 +3,8 @@ package io.penstock.controlplane.provisioning.sharing;
 import io.penstock.claims.KeyType;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRun;
-import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
@@ -26,7 +26,7 @@ class StreamSharing {
     private final StreamShares shares;
     private final SharedMirrors mirrors;
     private final AccountService accountService;
-    private final DryRuns dryRuns;
+    private final Commands commands;
     private final Ids ids;
     private final Clock clock;
 
@@ -37,7 +37,7 @@ class StreamSharing {
             StreamShares shares,
             SharedMirrors mirrors,
             AccountService accountService,
-            DryRuns dryRuns,
+            Commands commands,
             Ids ids,
             Clock clock) {
         this.request = request;
@@ -46,7 +46,7 @@ class StreamSharing {
         this.shares = shares;
         this.mirrors = mirrors;
         this.accountService = accountService;
-        this.dryRuns = dryRuns;
+        this.commands = commands;
         this.ids = ids;
         this.clock = clock;
     }
@@ -56,7 +56,7 @@ class StreamSharing {
         requireShareable(account, form.stream());
         String id = ids.next("sshr");
         Function<Scope, StreamShareEntity> draft = scope -> shares.draft(scope, account, id, form, clock.instant());
-        DryRun planned = dryRuns.of(account, scope -> shares.store(scope, draft.apply(scope)));
+        DryRun planned = commands.rolledBack(account, scope -> shares.store(scope, draft.apply(scope)));
         if (form.mirror() != null) {
             mirrors.check(
                     mirror(shares.view(tenancy.onResource(request.principal(), account, draft)), form),
@@ -85,12 +85,12 @@ class StreamSharing {
                 tenancy.onResource(request.principal(), account, scope -> shares.draft(scope, account, id, form, now));
         String apiToken = activate(draft, StreamShareSubjects.requests(draft), "service");
         String deliverToken = activate(draft, StreamShareSubjects.deliveries(draft), "stream");
-        return tenancy.onResource(request.principal(), account, scope -> {
+        return commands.commit(account, scope -> {
             // A transaction that is repeated needs a new entity.
             StreamShareEntity row = shares.draft(scope, account, id, form, now);
             row.apiToken = apiToken;
             row.deliverToken = deliverToken;
-            return shares.store(scope, row).after();
+            return shares.store(scope, row);
         });
     }
 
