@@ -102,10 +102,9 @@ class Fixes {
             case PAUSE_CONSUMER -> consumerOperations.pause(account, target.stream(), target.name(), pause(fix));
             case DELETE_CONSUMER -> consumerOperations.delete(account, target.stream(), target.name(), etag);
             case REVOKE_CREDENTIAL ->
-                issuances.revokeIssuance(target.id(), request.dryRun(), body(fix.body(), RevokeRequest.class));
+                issuances.revokeIssuance(target.id(), body(fix.body(), RevokeRequest.class));
             case ISSUE_CREDENTIAL ->
-                credentials.issue(
-                        fix.body().path("user").asText(), request.dryRun(), bodies.of(new byte[0], IssueRequest.class));
+                credentials.issue(fix.body().path("user").asText(), bodies.of(new byte[0], IssueRequest.class));
             case RESTART_COUNT -> RestResponse.noContent();
         };
         if (answer.getHeaderString("Idempotent-Replayed") != null) {
