@@ -1,17 +1,16 @@
 package io.penstock.controlplane.activity.connection;
 
-import io.penstock.controlplane.clients.command.DryRun;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.activity.connection.NodeQuestions.Operation;
 import io.penstock.controlplane.activity.connection.NodeQuestions.Row;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Param;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Paging;
@@ -26,7 +25,6 @@ import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.List;
@@ -46,14 +44,14 @@ public class ConnectionResource {
     private final NodeQuestions nodes;
     private final UserKeys keys;
     private final Paging paging;
-    private final BrokerAudit audit;
+    private final Commands commands;
 
-    ConnectionResource(AccountAccess access, NodeQuestions nodes, UserKeys keys, Paging paging, BrokerAudit audit) {
+    ConnectionResource(AccountAccess access, NodeQuestions nodes, UserKeys keys, Paging paging, Commands commands) {
         this.access = access;
         this.nodes = nodes;
         this.keys = keys;
         this.paging = paging;
-        this.audit = audit;
+        this.commands = commands;
     }
 
     /** A page that was merged from the nodes' parts; {@code missing} names those that did not answer. */
@@ -156,10 +154,7 @@ public class ConnectionResource {
         Window window = paging.window(uri);
         ConnectionQuery query = new ConnectionQuery(uri.getQueryParameters());
         ObjectNode question = toQuestion.apply(query, window);
-        access.require(
-                        account,
-                        Permission.CREDENTIALS_READ,
-                        (_, _) -> query.credential().map(id -> keys.keys(account, id)))
+        access.require(account, (_, _) -> query.credential().map(id -> keys.keys(account, id)))
                 .ifPresent(found -> found.forEach(question.putArray("users")::add));
         NodeQuestions.Answers answers = nodes.ask(account, operation, question);
         Paging.Page<Row> page =
@@ -177,7 +172,7 @@ public class ConnectionResource {
     @Path("/accounts/{account}/connections/{connection}")
     @Endpoint(id = "getConnection", summary = "Read a connection with its subscriptions")
     public ConnectionViews.Detail get(@PathParam("account") String account, @PathParam("connection") String id) {
-        access.require(account, Permission.CREDENTIALS_READ);
+        access.require(account);
         Row row = one(account, id, Operation.GET);
         return ConnectionViews.detail(row, owners(account, List.of(row)));
     }
@@ -188,30 +183,26 @@ public class ConnectionResource {
     @Endpoint(
             id = "kickConnection",
             summary = "Close a connection",
-            description = "The client can connect again while its credential is valid.")
-    public RestResponse<Object> kick(
-            @PathParam("account") String account,
-            @PathParam("connection") String id,
-            @QueryParam("dry_run") boolean dryRun) {
-        access.require(account, Permission.CREDENTIALS_WRITE);
+            description = "The client can connect again while its credential is valid.",
+            dryRun = true)
+    public RestResponse<Object> kick(@PathParam("account") String account, @PathParam("connection") String id) {
+        access.require(account);
         Row row = one(account, id, Operation.GET);
-        if (dryRun) {
-            return DryRuns.answer(DryRun.action(
-                    Map.of("connections", 1L), "The client can connect again while its credential is valid."));
-        }
-        audit.around(
-                account,
-                "connection.kicked",
-                "/v1/accounts/" + account + "/connections/" + id,
-                Map.of(
-                        "user",
-                        printable(row.text("user_name")),
-                        "client",
-                        printable(row.text("name")),
-                        "ip",
-                        row.text("ip")),
-                () -> one(account, id, Operation.KICK).fields());
-        return RestResponse.noContent();
+        return commands.action(() -> one(account, id, Operation.KICK))
+                .audited(
+                        account,
+                        "connection.kicked",
+                        "/v1/accounts/" + account + "/connections/" + id,
+                        Map.of(
+                                "user",
+                                printable(row.text("user_name")),
+                                "client",
+                                printable(row.text("name")),
+                                "ip",
+                                row.text("ip")))
+                .plan(() -> DryRun.action(
+                        Map.of("connections", 1L), "The client can connect again while its credential is valid."))
+                .noContent();
     }
 
     /** A client chooses its name, and must not be able to make the audit event fail with it. */
@@ -240,6 +231,6 @@ public class ConnectionResource {
     private UserKeys.Owners owners(String account, List<Row> rows) {
         List<String> shown =
                 rows.stream().map(row -> row.text("user_key")).distinct().toList();
-        return access.require(account, Permission.CREDENTIALS_READ, (_, _) -> keys.owners(account, shown));
+        return access.require(account, (_, _) -> keys.owners(account, shown));
     }
 }

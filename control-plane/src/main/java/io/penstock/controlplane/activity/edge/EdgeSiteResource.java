@@ -1,9 +1,7 @@
 package io.penstock.controlplane.activity.edge;
 
-import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.Commands;
-import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -15,7 +13,6 @@ import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
@@ -65,8 +62,6 @@ public class EdgeSiteResource {
     private final SiteUsers users;
     private final ExternalSources sources;
     private final Commands commands;
-    private final DryRuns dryRuns;
-    private final Idempotency idempotency;
     private final Paging paging;
 
     @Inject
@@ -81,8 +76,6 @@ public class EdgeSiteResource {
             SiteUsers users,
             ExternalSources sources,
             Commands commands,
-            DryRuns dryRuns,
-            Idempotency idempotency,
             Paging paging) {
         this.request = request;
         this.tenancy = tenancy;
@@ -94,8 +87,6 @@ public class EdgeSiteResource {
         this.users = users;
         this.sources = sources;
         this.commands = commands;
-        this.dryRuns = dryRuns;
-        this.idempotency = idempotency;
         this.paging = paging;
     }
 
@@ -169,7 +160,6 @@ public class EdgeSiteResource {
         Window window = paging.window(uri);
         return access.require(
                 account,
-                Permission.CREDENTIALS_READ,
                 (scope, _) -> paging.page(
                         window,
                         rows.named(scope, "accountId", account, window, name),
@@ -185,7 +175,6 @@ public class EdgeSiteResource {
         Window window = paging.window(uri);
         Paging.Page<EdgeSiteEntity> page = access.require(
                 account,
-                Permission.CREDENTIALS_READ,
                 (scope, _) -> paging.page(
                         window, rows.window(scope, "accountId", account, window), row -> row.id, row -> row));
         return new Paging.Page<>(statuses.of(page.data()), page.page());
@@ -200,13 +189,14 @@ public class EdgeSiteResource {
             summary = "Create an edge site and its user",
             description = "Get its credential from `/v1/users/{user_id}/actions/issue`. An account has as many "
                     + "sites as its limit `leaf_nodes`.",
+            dryRun = true,
             parameters = "IdemKey")
     @Returns(status = 201)
-    public RestResponse<SiteViews.EdgeSite> create(
-            @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, Body<EdgeSiteCreate> body) {
+    public RestResponse<SiteViews.EdgeSite> create(@PathParam("account") String account, Body<EdgeSiteCreate> body) {
         EdgeSiteCreate form = body.read();
-        return commands.create(
-                account, dryRun, body.bytes(), EdgeSites.PATH, scope -> sites.create(scope, account, form));
+        return commands.inTransaction(account, scope -> sites.create(scope, account, form))
+                .once(body)
+                .created(EdgeSites.PATH);
     }
 
     @GET
@@ -230,24 +220,17 @@ public class EdgeSiteResource {
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/edge-sites/{site}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    @Endpoint(id = "updateEdgeSite", summary = "Change an edge site", parameters = "IfMatchRequired")
+    @Endpoint(id = "updateEdgeSite", summary = "Change an edge site", dryRun = true, parameters = "IfMatchRequired")
     public RestResponse<SiteViews.EdgeSite> update(
-            @PathParam("site") String id,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<EdgeSitePatch> body) {
+            @PathParam("site") String id, @HeaderParam("If-Match") String ifMatch, Body<EdgeSitePatch> body) {
         ObjectNode raw = body.object();
         EdgeSitePatch given = body.read();
         EdgeSitePatch patch =
                 raw.path("edge_streams").isNull() ? new EdgeSitePatch(given.name(), given.region(), List.of()) : given;
-        return commands.update(
-                id,
-                dryRun,
-                scope -> sites.update(
-                        scope,
-                        sites.current(scope, id, ifMatch),
-                        patch,
-                        raw.path("region").isNull()));
+        boolean resetsRegion = raw.path("region").isNull();
+        return commands.inTransaction(
+                        id, scope -> sites.update(scope, sites.current(scope, id, ifMatch), patch, resetsRegion))
+                .ok();
     }
 
     @POST
@@ -259,9 +242,9 @@ public class EdgeSiteResource {
             summary = "Collect an edge stream into a stream here",
             description = "Adds the edge stream to the site, and a source to the stream here, which is created if "
                     + "need be.",
+            dryRun = true,
             parameters = "IdemKey")
-    public RestResponse<SiteViews.EdgeSite> collect(
-            @PathParam("site") String id, @QueryParam("dry_run") boolean dryRun, Body<CollectRequest> body) {
+    public RestResponse<SiteViews.EdgeSite> collect(@PathParam("site") String id, Body<CollectRequest> body) {
         CollectRequest form = body.read();
         String stream = form.stream() == null ? form.edgeStream() : form.stream();
         Function<Scope, Outcome<SiteViews.EdgeSite>> note = scope -> {
@@ -274,15 +257,16 @@ public class EdgeSiteResource {
             throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "stream", "pattern", Names.BROKER_RULE);
         }
         String prefix = SiteFiles.apiPrefix(site.domain);
-        if (dryRun) {
-            sources.add(site.accountId, stream, form.edgeStream(), prefix, true);
-            return DryRuns.answer(dryRuns.of(id, note));
-        }
-        return idempotency.once(body.bytes(), () -> {
-            sources.add(site.accountId, stream, form.edgeStream(), prefix, false);
-            SiteViews.EdgeSite after = on(id, note).after();
-            return new Answer<>(200, after, after, after.etag(), null);
-        });
+        return commands.of(() -> {
+                    sources.add(site.accountId, stream, form.edgeStream(), prefix, false);
+                    return commands.commit(id, note);
+                })
+                .plan(() -> {
+                    sources.add(site.accountId, stream, form.edgeStream(), prefix, true);
+                    return commands.rolledBack(id, note);
+                })
+                .once(body)
+                .ok();
     }
 
     private static List<EdgeStream> withStream(EdgeSiteEntity site, CollectRequest form) {
@@ -303,26 +287,34 @@ public class EdgeSiteResource {
     @Endpoint(
             id = "stopCollectingEdgeStream",
             summary = "Stop collecting an edge stream",
-            description = "Takes it from the site and from the sources of the streams here. No message is deleted.")
+            description = "Takes it from the site and from the sources of the streams here. No message is deleted.",
+            dryRun = true)
     public RestResponse<Object> stopCollecting(
-            @PathParam("site") String id,
-            @PathParam("edge_stream") @Doc(maxLength = 255) String name,
-            @QueryParam("dry_run") boolean dryRun) {
+            @PathParam("site") String id, @PathParam("edge_stream") @Doc(maxLength = 255) String name) {
         EdgeSiteEntity site = on(id, scope -> sites.get(scope, id));
-        long streams = sources.remove(site.accountId, SiteFiles.apiPrefix(site.domain), name::equals, dryRun);
+        String prefix = SiteFiles.apiPrefix(site.domain);
+        return commands.staged(() -> commands.inTransaction(
+                        id, dropStream(site, name, sources.remove(site.accountId, prefix, name::equals, false))))
+                .plan(() -> commands.rolledBack(
+                        id, dropStream(site, name, sources.remove(site.accountId, prefix, name::equals, true))))
+                .noContent();
+    }
+
+    /** The transaction that takes an edge stream from the site. {@code streams} is how many streams collected it. */
+    private Function<Scope, Outcome<SiteViews.EdgeSite>> dropStream(EdgeSiteEntity site, String name, long streams) {
         if (streams == 0
                 && EdgeStream.read(site.edgeStreams).stream()
                         .noneMatch(one -> one.name().equals(name))) {
             throw ProblemException.notFound();
         }
-        return commands.delete(id, dryRun, scope -> {
-            EdgeSiteEntity now = sites.get(scope, id);
+        return scope -> {
+            EdgeSiteEntity now = sites.get(scope, site.id);
             List<EdgeStream> kept = EdgeStream.read(now.edgeStreams).stream()
                     .filter(one -> !one.name().equals(name))
                     .toList();
             return sites.update(scope, now, new EdgeSitePatch(null, null, kept), false)
                     .affecting(Map.of("streams", streams));
-        });
+        };
     }
 
     @DELETE
@@ -331,6 +323,7 @@ public class EdgeSiteResource {
     @Endpoint(
             id = "deleteEdgeSite",
             summary = "Delete an edge site and revoke its credentials",
+            dryRun = true,
             parameters = "IfMatchRequired")
     public RestResponse<Object> delete(
             @PathParam("site") String id,
@@ -340,28 +333,26 @@ public class EdgeSiteResource {
                             value =
                                     "Also takes the site's sources from the streams that collect from it. Needs `streams:write`.",
                             byDefault = "false")
-                    boolean removeSources,
-            @QueryParam("dry_run") boolean dryRun) {
+                    boolean removeSources) {
         SiteViews.EdgeSite site = on(id, scope -> {
             EdgeSiteEntity row = sites.current(scope, id, ifMatch);
             return views.site(removeSources ? scope.require(Permission.STREAMS_WRITE) : scope, row);
         });
-        if (dryRun) {
-            if (removeSources) {
-                sources.remove(site.accountId(), site.apiPrefix(), _ -> true, true);
-            }
-            return DryRuns.answer(dryRuns.view(Outcome.deleted(site)
-                    .warning("The site's credentials are revoked. What it has not sent yet stays at the site.")));
-        }
-        int revoked = users.revoke(site.accountId(), site.userId());
-        if (removeSources) {
-            sources.remove(site.accountId(), site.apiPrefix(), _ -> true, false);
-        }
-        on(id, scope -> {
-            sites.delete(scope, id, revoked);
-            return null;
-        });
-        return RestResponse.noContent();
+        return commands.staged(() -> {
+                    int revoked = users.revoke(site.accountId(), site.userId());
+                    if (removeSources) {
+                        sources.remove(site.accountId(), site.apiPrefix(), _ -> true, false);
+                    }
+                    return commands.inTransaction(id, scope -> sites.delete(scope, id, revoked));
+                })
+                .plan(() -> {
+                    if (removeSources) {
+                        sources.remove(site.accountId(), site.apiPrefix(), _ -> true, true);
+                    }
+                    return Outcome.deleted(site)
+                            .warning("The site's credentials are revoked. What it has not sent yet stays at the site.");
+                })
+                .noContent();
     }
 
     private <T> T on(String id, Function<Scope, T> work) {

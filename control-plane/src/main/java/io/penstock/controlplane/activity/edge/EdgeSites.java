@@ -43,7 +43,6 @@ class EdgeSites {
     private final Pool pool;
     private final Regions regions;
     private final Locator locator;
-    private final Audit audit;
     private final Ids ids;
     private final Clock clock;
 
@@ -56,7 +55,6 @@ class EdgeSites {
             Pool pool,
             Regions regions,
             Locator locator,
-            Audit audit,
             Ids ids,
             Clock clock) {
         this.sites = sites;
@@ -67,7 +65,6 @@ class EdgeSites {
         this.pool = pool;
         this.regions = regions;
         this.locator = locator;
-        this.audit = audit;
         this.ids = ids;
         this.clock = clock;
     }
@@ -97,8 +94,8 @@ class EdgeSites {
         site.updatedAt = site.createdAt;
         locator.add(site.id, scope.orgId(), accountId);
         sites.persistAndFlush(site);
-        audit.success(scope, "edge_site.created", PATH + site.id, Map.of("name", site.name, "domain", site.domain));
-        return Outcome.of(views.site(scope, site));
+        return Outcome.of(views.site(scope, site))
+                .audited("edge_site.created", PATH + site.id, Map.of("name", site.name, "domain", site.domain));
     }
 
     private void requireRoom(Scope scope, AccountEntity account) {
@@ -204,8 +201,8 @@ class EdgeSites {
         }
         site.updatedAt = clock.instant();
         sites.flush();
-        audit.success(scope, "edge_site.updated", PATH + site.id, Audit.named(site.name, changed));
-        Outcome<SiteViews.EdgeSite> outcome = Outcome.changed(before, views.site(scope, site));
+        Outcome<SiteViews.EdgeSite> outcome = Outcome.changed(before, views.site(scope, site))
+                .audited("edge_site.updated", PATH + site.id, Audit.named(site.name, changed));
         return changed.keySet().equals(Set.of("name"))
                 ? outcome
                 : outcome.warning("The site's server needs the new configuration and a restart.");
@@ -219,11 +216,12 @@ class EdgeSites {
     }
 
     /** After its credentials were revoked. */
-    void delete(Scope scope, String id, int revoked) {
+    Outcome<Void> delete(Scope scope, String id, int revoked) {
         EdgeSiteEntity site = get(scope, id);
         sites.delete(site);
         locator.remove(id);
         users.delete(scope, site.userId, revoked);
-        audit.success(scope, "edge_site.deleted", PATH + id, Map.of("name", site.name, "domain", site.domain));
+        return Outcome.<Void>of(null)
+                .audited("edge_site.deleted", PATH + id, Map.of("name", site.name, "domain", site.domain));
     }
 }

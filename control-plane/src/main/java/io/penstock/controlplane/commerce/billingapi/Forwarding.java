@@ -1,6 +1,5 @@
 package io.penstock.controlplane.commerce.billingapi;
 
-import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -9,8 +8,9 @@ import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.penstock.controlplane.clients.accountservice.AccountService.Reason;
 import io.penstock.controlplane.clients.billing.Billing;
+import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Idempotency;
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.tenants.plan.DirectoryFeed;
@@ -49,7 +49,7 @@ public class Forwarding {
     private final EntitlementFeed entitlements;
     private final RequestInfo request;
     private final Paging paging;
-    private final Idempotency idempotency;
+    private final Commands commands;
     private final ObjectMapper json;
 
     Forwarding(
@@ -58,14 +58,14 @@ public class Forwarding {
             EntitlementFeed entitlements,
             RequestInfo request,
             Paging paging,
-            Idempotency idempotency,
+            Commands commands,
             ObjectMapper json) {
         this.billing = billing;
         this.directory = directory;
         this.entitlements = entitlements;
         this.request = request;
         this.paging = paging;
-        this.idempotency = idempotency;
+        this.commands = commands;
         this.json = json;
     }
 
@@ -120,16 +120,18 @@ public class Forwarding {
         if (!"POST".equals(change.method())) {
             return shown(apply(org, call.withHeaders(header(HttpHeaders.IF_MATCH)), begin));
         }
-        return idempotency.once(body, () -> {
-            Billing.Answer answer = apply(org, call.withHeaders(idempotencyKey(change)), begin);
-            JsonNode made = parsed(answer);
-            String etag = answer.header(HttpHeaders.ETAG);
-            // Only what has an ETag can be read at an address of its own.
-            String location = answer.status() == 201 && etag != null
-                    ? "/v1" + change.path() + BillingPaths.of(made.path("id").asText())
-                    : null;
-            return new Answer<>(answer.status(), made, made, etag, location);
-        });
+        return commands.of(() -> apply(org, call.withHeaders(idempotencyKey(change)), begin))
+                .once(body)
+                .answer(answer -> {
+                    JsonNode made = parsed(answer);
+                    String etag = answer.header(HttpHeaders.ETAG);
+                    // Only what has an ETag can be read at an address of its own.
+                    String location = answer.status() == 201 && etag != null
+                            ? "/v1" + change.path()
+                                    + BillingPaths.of(made.path("id").asText())
+                            : null;
+                    return new Answer<>(answer.status(), made, made, etag, location);
+                });
     }
 
     private Billing.Answer apply(String org, Billing.Call call, Supplier<Change.Recorder> begin) {

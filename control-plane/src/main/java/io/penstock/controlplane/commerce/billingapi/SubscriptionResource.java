@@ -90,9 +90,7 @@ public class SubscriptionResource {
     public RestResponse<JsonNode> put(@PathParam("org") String org, Body<SubscriptionPut> body) {
         SubscriptionPut form = body.read();
         String path = TenantBilling.path(org, "subscription");
-        prepare(org, Permission.BILLING_WRITE, form.plan())
-                .filter(UseReports.Outlook::lowers)
-                .ifPresent(known -> reports.reportLater(org));
+        prepare(org, form.plan()).filter(UseReports.Outlook::lowers).ifPresent(known -> reports.reportLater(org));
         return billing.change(org, new Change("PUT", path, "subscription.changed", form, Map.of("plan", form.plan())));
     }
 
@@ -112,7 +110,7 @@ public class SubscriptionResource {
     @Returns(schema = "SubscriptionPreview")
     public RestResponse<JsonNode> preview(@PathParam("org") String org, @Context UriInfo uri) {
         Map<String, String> query = new Query(uri).id("plan").required("plan").values();
-        Optional<UseReports.Outlook> outlook = prepare(org, Permission.BILLING_READ, query.get("plan"));
+        Optional<UseReports.Outlook> outlook = prepare(org, query.get("plan"));
         ObjectNode preview =
                 (ObjectNode) forwarding.readJson(TenantBilling.path(org, "subscription", "preview"), query);
         List<PlanFitting.AccountLimitChange> changes = outlook.filter(
@@ -123,8 +121,8 @@ public class SubscriptionResource {
         return RestResponse.ok(preview.putPOJO("account_limits", changes));
     }
 
-    private Optional<UseReports.Outlook> prepare(String org, Permission needed, String plan) {
-        tenancy.onOrganization(request.principal(), org, scope -> scope.require(needed));
+    private Optional<UseReports.Outlook> prepare(String org, String plan) {
+        tenancy.onOrganization(request.principal(), org, request::authorize);
         forwarding.prepare(org);
         return reports.beforeChoosing(org, plan);
     }

@@ -3,7 +3,6 @@ package io.penstock.controlplane.commerce.billingapi;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.billing.Billing;
 import io.penstock.controlplane.platform.audit.Audit;
-import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.Paging;
@@ -40,14 +39,6 @@ class TenantBilling {
         return forwarding.read(readable(org, below), query);
     }
 
-    /** As {@link #read}, for what every member may know. */
-    RestResponse<JsonNode> readAsMember(String org, Map<String, String> query, String... below) {
-        String path = path(org, below);
-        tenancy.onOrganization(request.principal(), org, scope -> scope.requireSomewhere(Permission.ORGANIZATION_READ));
-        forwarding.prepare(org);
-        return forwarding.read(path, query);
-    }
-
     Paging.Page<JsonNode> list(String org, UriInfo uri, String... below) {
         return forwarding.list(readable(org, below), new Query(uri), uri);
     }
@@ -58,14 +49,13 @@ class TenantBilling {
 
     private String readable(String org, String... below) {
         String path = path(org, below);
-        tenancy.onOrganization(request.principal(), org, scope -> scope.require(Permission.BILLING_READ));
+        tenancy.onOrganization(request.principal(), org, request::authorize);
         forwarding.prepare(org);
         return path;
     }
 
     RestResponse<JsonNode> change(String org, Change change) {
-        Scope scope =
-                tenancy.onOrganization(request.principal(), org, found -> found.require(Permission.BILLING_WRITE));
+        Scope scope = tenancy.onOrganization(request.principal(), org, request::authorize);
         return forwarding.change(org, change, () -> new AuditRecorder(scope, change));
     }
 

@@ -105,6 +105,6 @@ public class UsageResource {
     public RestResponse<JsonNode> estimate(@PathParam("org") String org, @Context UriInfo uri) {
         Query query =
                 new Query(uri).bytes("storage_bytes").bytes("archive_bytes").required("storage_bytes");
-        return billing.readAsMember(org, query.values(), "usage", "estimate");
+        return billing.read(org, query.values(), "usage", "estimate");
     }
 }

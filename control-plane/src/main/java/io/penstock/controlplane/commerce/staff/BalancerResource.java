@@ -1,17 +1,17 @@
 package io.penstock.controlplane.commerce.staff;
 
-import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.accountservice.AccountService;
 import io.penstock.controlplane.clients.accountservice.AccountService.ClusterCommand;
 import io.penstock.controlplane.clients.accountservice.AccountService.Reason;
+import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Staff;
 import io.penstock.support.problem.ErrorCode;
@@ -41,13 +41,13 @@ public class BalancerResource {
 
     private final AccountService accountService;
     private final StaffAudit audit;
-    private final Idempotency idempotency;
+    private final Commands commands;
     private final RequestInfo request;
 
-    BalancerResource(AccountService accountService, StaffAudit audit, Idempotency idempotency, RequestInfo request) {
+    BalancerResource(AccountService accountService, StaffAudit audit, Commands commands, RequestInfo request) {
         this.accountService = accountService;
         this.audit = audit;
-        this.idempotency = idempotency;
+        this.commands = commands;
         this.request = request;
     }
 
@@ -124,19 +124,21 @@ public class BalancerResource {
     }
 
     private RestResponse<JsonNode> change(ClusterCommand command, String action, Object form, byte[] body) {
-        return idempotency.once(body, () -> {
-            String event = audit.begin("", action, form, Map.of("region", command.region()));
-            try {
-                JsonNode cluster = call(action, why -> accountService.changeCluster(why, command));
-                audit.end(event, true);
-                return new Answer<>(200, cluster, cluster, null, null);
-            } catch (ProblemException problem) {
-                if (problem.code().status() < 500) {
-                    audit.end(event, false);
-                }
-                throw problem;
-            }
-        });
+        return commands.of(() -> {
+                    String event = audit.begin("", action, form, Map.of("region", command.region()));
+                    try {
+                        JsonNode cluster = call(action, why -> accountService.changeCluster(why, command));
+                        audit.end(event, true);
+                        return cluster;
+                    } catch (ProblemException problem) {
+                        if (problem.code().status() < 500) {
+                            audit.end(event, false);
+                        }
+                        throw problem;
+                    }
+                })
+                .once(body)
+                .answer(cluster -> Answer.of(200, cluster).withEtag(null));
     }
 
     private JsonNode call(String action, Function<Reason, JsonNode> call) {

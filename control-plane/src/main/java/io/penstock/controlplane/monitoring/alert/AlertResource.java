@@ -73,7 +73,7 @@ public class AlertResource {
             @Context UriInfo uri) {
         Window window = paging.window(uri);
         List<AlertEntity.State> states = states(state);
-        return access.require(account, Permission.STREAMS_READ, (scope, _) -> {
+        return access.require(account, (scope, _) -> {
             List<String> hidden = Arrays.stream(FindingKind.values())
                     .filter(kind -> !scope.rights().allows(kind.read(), scope.projectId()))
                     .map(FindingKind::code)

@@ -1,6 +1,8 @@
 package io.penstock.controlplane.monitoring.alert;
 
-import io.penstock.controlplane.platform.web.Answer;
+import io.penstock.controlplane.clients.command.Change;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.monitoring.advisor.Codes;
 import io.penstock.controlplane.monitoring.advisor.StoredJson;
 import io.penstock.controlplane.platform.api.Doc;
@@ -13,8 +15,8 @@ import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
@@ -39,9 +41,7 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jboss.resteasy.reactive.RestResponse;
-import org.jboss.resteasy.reactive.RestResponse.ResponseBuilder;
 
 /** An organisation's notification channels and their delivery logs. */
 @Path("/v1/orgs/{org}/notification-channels")
@@ -58,7 +58,7 @@ public class ChannelResource {
     private final Outbox outbox;
     private final StoredJson json;
     private final Paging paging;
-    private final Idempotency idempotency;
+    private final Commands commands;
 
     ChannelResource(
             RequestInfo request,
@@ -70,7 +70,7 @@ public class ChannelResource {
             Outbox outbox,
             StoredJson json,
             Paging paging,
-            Idempotency idempotency) {
+            Commands commands) {
         this.request = request;
         this.tenancy = tenancy;
         this.rows = rows;
@@ -80,7 +80,7 @@ public class ChannelResource {
         this.outbox = outbox;
         this.json = json;
         this.paging = paging;
-        this.idempotency = idempotency;
+        this.commands = commands;
     }
 
     /** A channel as it is shown. {@code secret} is set only in the answer that made it. */
@@ -241,16 +241,14 @@ public class ChannelResource {
             @PathParam("org") String org, Body<NotificationChannelCreate> body) {
         NotificationChannelCreate form = body.read();
         ChannelEntity.Type type = Codes.parse(ChannelEntity.Type.class, "type", form.type());
-        Supplier<Answer<NotificationChannel>> work = () -> {
+        boolean enabled = !Boolean.FALSE.equals(form.enabled());
+        Change<Saved> change = commands.staged(() -> {
             Destinations.Destination target = destinations.ofNew(type, form);
-            return change(
-                    org,
-                    scope -> channels.create(scope, form.name(), type, target, !Boolean.FALSE.equals(form.enabled())),
-                    201);
-        };
-        return type == ChannelEntity.Type.WEBHOOK
-                ? idempotency.onceRequired(body.bytes(), work)
-                : idempotency.once(body.bytes(), work);
+            return change(org, scope -> channels.create(scope, form.name(), type, target, enabled));
+        });
+        return (type == ChannelEntity.Type.WEBHOOK ? change.onceRequired(body) : change.once(body))
+                .answer(saved ->
+                        saved.answer(201).at(Channels.path(org) + saved.shown().id()));
     }
 
     @GET
@@ -274,21 +272,21 @@ public class ChannelResource {
         NotificationChannelPatch patch = body.read();
         Boolean enabled = body.object().path("enabled").isNull() ? Boolean.TRUE : patch.enabled();
         Destinations.Destination target = destinations.ofChanged(within(org, scope -> rows.get(scope, id)), patch);
-        Answer<NotificationChannel> answer = change(
-                org, scope -> channels.update(scope, locked(scope, id, ifMatch), patch.name(), target, enabled), 200);
-        return ResponseBuilder.ok(answer.entity()).header("ETag", answer.etag()).build();
+        return change(org, scope -> channels.update(scope, locked(scope, id, ifMatch), patch.name(), target, enabled))
+                .answer(saved -> saved.answer(200));
     }
 
     @DELETE
     @Requires(Permission.ACCOUNTS_WRITE)
     @Path("/{channel}")
     @Endpoint(id = "deleteNotificationChannel", summary = "Delete a channel that no rule uses")
-    public RestResponse<Void> delete(
+    public RestResponse<Object> delete(
             @PathParam("org") String org, @PathParam("channel") String id, @HeaderParam("If-Match") String ifMatch) {
-        return within(org, scope -> {
-            channels.delete(scope, locked(scope, id, ifMatch));
-            return RestResponse.noContent();
-        });
+        return commands.inOrganization(org, scope -> {
+                    channels.delete(scope, locked(scope, id, ifMatch));
+                    return Outcome.of(null);
+                })
+                .noContent();
     }
 
     @POST
@@ -306,8 +304,9 @@ public class ChannelResource {
     public RestResponse<NotificationChannel> rotate(
             @PathParam("org") String org, @PathParam("channel") String id, Body<Void> body) {
         body.requireEmpty();
-        return idempotency.onceRequired(
-                body.bytes(), () -> change(org, scope -> channels.rotateSecret(scope, locked(scope, id, null)), 200));
+        return change(org, scope -> channels.rotateSecret(scope, locked(scope, id, null)))
+                .onceRequired(body)
+                .answer(saved -> saved.answer(200));
     }
 
     @POST
@@ -322,8 +321,9 @@ public class ChannelResource {
     public RestResponse<NotificationChannel> sendCode(
             @PathParam("org") String org, @PathParam("channel") String id, Body<Void> body) {
         body.requireEmpty();
-        return idempotency.once(
-                body.bytes(), () -> change(org, scope -> channels.sendCode(scope, locked(scope, id, null)), 200));
+        return change(org, scope -> channels.sendCode(scope, locked(scope, id, null)))
+                .once(body)
+                .answer(saved -> saved.answer(200));
     }
 
     @POST
@@ -334,11 +334,12 @@ public class ChannelResource {
     public RestResponse<NotificationChannel> confirm(
             @PathParam("org") String org, @PathParam("channel") String id, Body<ChannelConfirmation> body) {
         String code = body.read().code();
-        return Etags.ok(within(org, scope -> {
-            ChannelEntity row = locked(scope, id, null);
-            channels.confirm(scope, row, code);
-            return view(scope, row, null);
-        }));
+        return commands.inOrganization(org, scope -> {
+                    ChannelEntity row = locked(scope, id, null);
+                    channels.confirm(scope, row, code);
+                    return Outcome.of(view(scope, row, null));
+                })
+                .ok();
     }
 
     @POST
@@ -354,14 +355,14 @@ public class ChannelResource {
     public RestResponse<AlertDelivery> test(
             @PathParam("org") String org, @PathParam("channel") String id, Body<Void> body) {
         body.requireEmpty();
-        return idempotency.once(
-                body.bytes(),
-                () -> within(org, scope -> {
+        return commands.inOrganization(org, scope -> {
                     ChannelEntity row = locked(scope, id, null);
                     AlertDelivery queued = view(outbox.test(row));
                     channels.record(scope, "tested", row);
-                    return idempotency.settle(new Answer<>(202, queued, queued, null, null));
-                }));
+                    return Outcome.of(queued);
+                })
+                .once(body)
+                .answer(queued -> Answer.of(202, queued));
     }
 
     /** The log names alerts of every project, so a role in one project is not enough. */
@@ -381,20 +382,20 @@ public class ChannelResource {
                         this::view));
     }
 
-    private Answer<NotificationChannel> change(
-            String org, Function<Scope, Channels.Changed> work, int status) {
-        record Done(Channels.Changed changed, Answer<NotificationChannel> answer) {}
-        Done done = within(org, scope -> {
-            Channels.Changed changed = work.apply(scope);
-            NotificationChannel stored = view(scope, changed.row(), null);
-            String location = status == 201 ? Channels.path(org) + stored.id() : null;
-            return new Done(
-                    changed,
-                    idempotency.settle(new Answer<>(
-                            status, view(scope, changed.row(), changed.secret()), stored, stored.etag(), location)));
-        });
-        channels.mail(done.changed(), request.principal());
-        return done.answer();
+    /** A changed channel as its first answer shows it, and as a repeat does, without the secret. */
+    private record Saved(Channels.Changed changed, NotificationChannel shown, NotificationChannel stored) {
+        Answer<NotificationChannel> answer(int status) {
+            return Answer.of(status, shown).replayedAs(stored);
+        }
+    }
+
+    private Change<Saved> change(String org, Function<Scope, Channels.Changed> work) {
+        return commands.inOrganization(org, scope -> {
+                    Channels.Changed changed = work.apply(scope);
+                    return Outcome.of(new Saved(
+                            changed, view(scope, changed.row(), changed.secret()), view(scope, changed.row(), null)));
+                })
+                .afterCommit(saved -> channels.mail(saved.changed(), request.principal()));
     }
 
     private ChannelEntity locked(Scope scope, String id, String ifMatch) {

@@ -1,7 +1,9 @@
 package io.penstock.controlplane.monitoring.alert;
 
-import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.command.Change;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.monitoring.advisor.AdvisorStates;
 import io.penstock.controlplane.monitoring.advisor.Codes;
 import io.penstock.controlplane.monitoring.advisor.FindingKind;
@@ -12,15 +14,14 @@ import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Locator;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.platform.web.Bodies;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Ids;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.controlplane.platform.web.Paging;
@@ -84,8 +85,7 @@ public class RuleResource {
     private final StoredJson json;
     private final Paging paging;
     private final Bodies bodies;
-    private final Idempotency idempotency;
-    private final Audit audit;
+    private final Commands commands;
     private final Ids ids;
     private final Clock clock;
 
@@ -104,8 +104,7 @@ public class RuleResource {
             StoredJson json,
             Paging paging,
             Bodies bodies,
-            Idempotency idempotency,
-            Audit audit,
+            Commands commands,
             Ids ids,
             Clock clock) {
         this.request = request;
@@ -122,8 +121,7 @@ public class RuleResource {
         this.json = json;
         this.paging = paging;
         this.bodies = bodies;
-        this.idempotency = idempotency;
-        this.audit = audit;
+        this.commands = commands;
         this.ids = ids;
         this.clock = clock;
     }
@@ -214,10 +212,10 @@ public class RuleResource {
     @Endpoint(id = "listAlertRules", summary = "List alert rules")
     public Paging.Page<AlertRule> list(@PathParam("account") String account, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        List<RuleEntity> found = access.require(
-                account, Permission.STREAMS_READ, (scope, _) -> rows.window(scope, "accountId", account, window));
+        List<RuleEntity> found =
+                access.require(account, (scope, _) -> rows.window(scope, "accountId", account, window));
         Function<Condition, List<String>> warned = warnings.about(
-                access.require(account, Permission.STREAMS_READ).orgId(),
+                access.require(account).orgId(),
                 account,
                 found.stream().map(this::condition).toList());
         return paging.page(window, found, row -> row.id, row -> view(row, warned));
@@ -231,11 +229,9 @@ public class RuleResource {
     @Returns(status = 201)
     public RestResponse<AlertRule> create(@PathParam("account") String account, Body<AlertRuleCreate> body) {
         AlertRuleCreate form = body.read();
-        Function<Condition, List<String>> warned = warnings.about(
-                access.require(account, Permission.STREAMS_WRITE).orgId(), account, List.of(RuleForms.condition(form)));
-        return idempotency.once(
-                body.bytes(),
-                () -> change(account, (scope, _) -> {
+        Function<Condition, List<String>> warned =
+                warnings.about(access.require(account).orgId(), account, List.of(RuleForms.condition(form)));
+        return change(account, (scope, _) -> {
                     if (rows.countLiving(scope.orgId()) >= limits.rules()) {
                         throw ProblemException.of(
                                 ErrorCode.STATE_CONFLICT,
@@ -250,9 +246,10 @@ public class RuleResource {
                     fill(row, form);
                     rows.persistAndFlush(row);
                     locator.add(row.id, row.orgId, account);
-                    record(scope, "created", row);
-                    return idempotency.settle(Answer.created(PATH, view(row, warned)));
-                }));
+                    return audited(Outcome.of(view(row, warned)), "created", row);
+                })
+                .once(body)
+                .created(PATH);
     }
 
     @GET
@@ -260,7 +257,7 @@ public class RuleResource {
     @Path("/alert-rules/{rule}")
     @Endpoint(id = "getAlertRule", summary = "Read an alert rule")
     public RestResponse<AlertRule> get(@PathParam("rule") String id) {
-        return answer(access.require(accountOf(id), Permission.STREAMS_READ, (scope, _) -> rows.get(scope, id)));
+        return Etags.ok(withWarnings(access.require(accountOf(id), (scope, _) -> rows.get(scope, id))));
     }
 
     @PATCH
@@ -273,48 +270,52 @@ public class RuleResource {
             @HeaderParam("If-Match") String ifMatch,
             @Doc(schema = "AlertRulePatch") Body<ObjectNode> body) {
         ObjectNode patch = body.object();
-        return answer(change(accountOf(id), (scope, owner) -> {
-            RuleEntity row = rows.get(scope, id);
-            Etags.check(ifMatch, Etags.ofVersion(row.version));
-            ObjectNode before = fields(row);
-            fill(
-                    row,
-                    bodies.read(
-                            before.deepCopy().setAll(patch).toString().getBytes(StandardCharsets.UTF_8),
-                            AlertRuleCreate.class));
-            if (!fields(row).equals(before)) {
-                row.updatedAt = clock.instant();
-                rows.flush();
-                alerting.ruleChanged(owner, row, !row.enabled);
-                record(scope, "updated", row);
-            }
-            return row;
-        }));
+        return change(accountOf(id), (scope, owner) -> {
+                    RuleEntity row = rows.get(scope, id);
+                    Etags.check(ifMatch, Etags.ofVersion(row.version));
+                    ObjectNode before = fields(row);
+                    fill(
+                            row,
+                            bodies.read(
+                                    before.deepCopy().setAll(patch).toString().getBytes(StandardCharsets.UTF_8),
+                                    AlertRuleCreate.class));
+                    if (fields(row).equals(before)) {
+                        return Outcome.of(row);
+                    }
+                    row.updatedAt = clock.instant();
+                    rows.flush();
+                    alerting.ruleChanged(owner, row, !row.enabled);
+                    return audited(Outcome.of(row), "updated", row);
+                })
+                .answer(row -> Answer.of(200, withWarnings(row)));
     }
 
     @DELETE
     @Requires(Permission.STREAMS_WRITE)
     @Path("/alert-rules/{rule}")
     @Endpoint(id = "deleteAlertRule", summary = "Delete an alert rule and close its alerts")
-    public RestResponse<Void> delete(@PathParam("rule") String id, @HeaderParam("If-Match") String ifMatch) {
+    public RestResponse<Object> delete(@PathParam("rule") String id, @HeaderParam("If-Match") String ifMatch) {
         return change(accountOf(id), (scope, owner) -> {
-            RuleEntity row = rows.get(scope, id);
-            Etags.check(ifMatch, Etags.ofVersion(row.version));
-            alerting.ruleChanged(owner, row, true);
-            rows.delete(row);
-            locator.remove(id);
-            record(scope, "deleted", row);
-            return RestResponse.noContent();
-        });
+                    RuleEntity row = rows.get(scope, id);
+                    Etags.check(ifMatch, Etags.ofVersion(row.version));
+                    alerting.ruleChanged(owner, row, true);
+                    rows.delete(row);
+                    locator.remove(id);
+                    return audited(Outcome.deleted(row), "deleted", row);
+                })
+                .noContent();
     }
 
-    private <T> T change(String account, BiFunction<Scope, AccountEntity, T> work) {
-        samples.wake(access.require(account, Permission.STREAMS_WRITE).orgId(), account);
-        return access.require(account, Permission.STREAMS_WRITE, (scope, owner) -> {
-            // A check takes the locks in this order too.
-            advisor.lock(scope, account);
-            channels.lock(scope.orgId());
-            return work.apply(scope, owner);
+    private <T> Change<T> change(String account, BiFunction<Scope, AccountEntity, Outcome<T>> work) {
+        return commands.staged(() -> {
+            samples.wake(access.require(account).orgId(), account);
+            return commands.inTransaction(account, scope -> {
+                AccountEntity owner = access.check(scope, account);
+                // A check takes the locks in this order too.
+                advisor.lock(scope, account);
+                channels.lock(scope.orgId());
+                return work.apply(scope, owner);
+            });
         });
     }
 
@@ -338,12 +339,13 @@ public class RuleResource {
                 .without(List.of("id", "account_id", "warnings", "created_at", "updated_at", "etag"));
     }
 
-    private void record(Scope scope, String verb, RuleEntity row) {
-        audit.success(scope, "alert_rule." + verb, PATH + row.id, Map.of("name", row.name, "rule", fields(row)));
+    private <T> Outcome<T> audited(Outcome<T> outcome, String verb, RuleEntity row) {
+        return outcome.audited("alert_rule." + verb, PATH + row.id, Map.of("name", row.name, "rule", fields(row)));
     }
 
-    private RestResponse<AlertRule> answer(RuleEntity row) {
-        return Etags.ok(view(row, warnings.about(row.orgId, row.accountId, List.of(condition(row)))));
+    /** Asks the broker, so it runs outside a transaction. */
+    private AlertRule withWarnings(RuleEntity row) {
+        return view(row, warnings.about(row.orgId, row.accountId, List.of(condition(row))));
     }
 
     private Condition condition(RuleEntity row) {

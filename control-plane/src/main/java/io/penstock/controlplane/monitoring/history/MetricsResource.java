@@ -79,7 +79,7 @@ public class MetricsResource {
                     + "`connections`, `storage_bytes`, `memory_bytes`, `lag_messages`, `lag_seconds`.",
             parameters = {"MetricsRange", "MetricsFrom", "MetricsTo"})
     public MetricHistory account(@PathParam("account") String account, @Context UriInfo uri) {
-        return read(account, SeriesKey.ACCOUNT, Permission.ACCOUNTS_READ, uri);
+        return read(account, SeriesKey.ACCOUNT, uri);
     }
 
     @GET
@@ -93,7 +93,7 @@ public class MetricsResource {
             parameters = {"MetricsRange", "MetricsFrom", "MetricsTo"})
     public MetricHistory stream(
             @PathParam("account") String account, @PathParam("stream") String stream, @Context UriInfo uri) {
-        return read(account, SeriesKey.of(StreamAccess.checked(stream)), Permission.STREAMS_READ, uri);
+        return read(account, SeriesKey.of(StreamAccess.checked(stream)), uri);
     }
 
     @GET
@@ -111,14 +111,14 @@ public class MetricsResource {
             @PathParam("consumer") String consumer,
             @Context UriInfo uri) {
         SeriesKey key = new SeriesKey(StreamAccess.checked(stream), StreamAccess.checked(consumer));
-        return read(account, key, Permission.CONSUMERS_READ, uri);
+        return read(account, key, uri);
     }
 
-    private MetricHistory read(String account, SeriesKey key, Permission permission, UriInfo uri) {
+    private MetricHistory read(String account, SeriesKey key, UriInfo uri) {
         MultivaluedMap<String, String> query = uri.getQueryParameters();
         TimeRange range =
                 TimeRange.parse(query.getFirst("range"), query.getFirst("from"), query.getFirst("to"), clock.instant());
-        String org = access.require(account, permission).orgId();
+        String org = access.require(account).orgId();
         samples.wake(org, account);
 
         History.Found found = history.read(org, account, key, range.from(), range.to());

@@ -62,7 +62,7 @@ public class OpenMetricsResource {
     public Response scrape(@PathParam("project") String project) {
         Scraped scraped = tenancy.onResource(request.principal(), project, scope -> {
             projects.get(scope, project);
-            scope.require(Permission.ACCOUNTS_READ);
+            request.authorize(scope);
             return new Scraped(scope, accounts.list("projectId = ?1 and deletedAt is null order by id", project));
         });
         Scope scope = scraped.scope();

@@ -167,7 +167,7 @@ public class SummaryResource {
         Window window = paging.window(uri);
         Predicate<StreamSummary> matches = StreamLists.matching(View.parse(view), text);
         Comparator<StreamSummary> order = StreamLists.order(sort);
-        Scope scope = access.require(account, Permission.STREAMS_READ);
+        Scope scope = access.require(account);
 
         CurrentState.Shown shown = current.ofAccount(scope.orgId(), account);
         List<StreamSummary> all = shown.snapshot().streams();
@@ -191,10 +191,7 @@ public class SummaryResource {
             summary = "Show a stream with its health",
             description = "The health includes that of its consumers.")
     public StreamSummary stream(@PathParam("account") String account, @PathParam("stream") String stream) {
-        return ofStream(account, stream, Permission.STREAMS_READ)
-                .snapshot()
-                .streams()
-                .getFirst();
+        return ofStream(account, stream).snapshot().streams().getFirst();
     }
 
     @GET
@@ -251,9 +248,8 @@ public class SummaryResource {
         Comparator<ConsumerSummary> order = ConsumerLists.order(sort);
 
         CurrentState.Shown shown = stream == null
-                ? current.ofAccount(
-                        access.require(account, Permission.CONSUMERS_READ).orgId(), account)
-                : ofStream(account, stream.strip(), Permission.CONSUMERS_READ);
+                ? current.ofAccount(access.require(account).orgId(), account)
+                : ofStream(account, stream.strip());
         List<ConsumerSummary> all = shown.snapshot().consumers();
         List<ConsumerSummary> found = select(all, matches, order);
         Paging.Page<ConsumerSummary> page = page(window, found);
@@ -275,7 +271,7 @@ public class SummaryResource {
             description = "Each list has at most 8 rows. An account with more than 256 streams or 256 consumers is "
                     + "answered from its latest sample; see `sample`.")
     public AccountOverview overview(@PathParam("account") String account) {
-        Scope scope = access.require(account, Permission.STREAMS_READ);
+        Scope scope = access.require(account);
         CurrentState.Shown shown = current.ofAccount(scope.orgId(), account);
         List<StreamSummary> all = shown.snapshot().streams();
         boolean mayConsumers = scope.rights().allows(Permission.CONSUMERS_READ, scope.projectId());
@@ -300,9 +296,9 @@ public class SummaryResource {
                 mayConsumers ? Long.valueOf(stuck.size()) : null);
     }
 
-    private CurrentState.Shown ofStream(String account, String stream, Permission permission) {
-        streams.require(account, stream, permission);
-        return current.ofStream(access.require(account, permission).orgId(), account, stream);
+    private CurrentState.Shown ofStream(String account, String stream) {
+        streams.require(account, stream);
+        return current.ofStream(access.require(account).orgId(), account, stream);
     }
 
     /** The cursor is an offset, since most orders follow figures that change between two calls. */

@@ -71,14 +71,13 @@ public class SnapshotDownloadResource {
                     + "damaged. Audited.")
     @Returns(media = "application/zip")
     public void download(@PathParam("account") String account, @PathParam("snapshot") String id) {
-        SnapshotEntity row =
-                access.require(account, Permission.MESSAGES_READ, (scope, _) -> rows.get(scope, account, id));
+        SnapshotEntity row = access.require(account, (scope, _) -> rows.get(scope, account, id));
         if (!row.isTaken()) {
             throw ProblemException.of(ErrorCode.STATE_CONFLICT, "Only a snapshot that is ready can be downloaded.");
         }
         slots.run(Slots.Kind.TRANSFER, row.orgId, () -> {
             SnapshotStorage.Archive archive = storage.open(row.place(), row.secrets());
-            access.require(account, Permission.MESSAGES_READ, (scope, _) -> {
+            access.require(account, (scope, _) -> {
                 audit.success(
                         scope,
                         "snapshot.downloaded",

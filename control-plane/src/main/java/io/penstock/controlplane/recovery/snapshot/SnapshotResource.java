@@ -1,10 +1,8 @@
 package io.penstock.controlplane.recovery.snapshot;
 
-import io.penstock.controlplane.clients.command.DryRun;
-import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.command.Commands;
-import io.penstock.controlplane.clients.command.DryRuns;
+import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Returns;
@@ -12,8 +10,8 @@ import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Window;
+import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.platform.web.Shown;
@@ -50,7 +48,6 @@ public class SnapshotResource {
     private final SnapshotRows rows;
     private final Snapshots snapshots;
     private final Commands commands;
-    private final Idempotency idempotency;
     private final Paging paging;
 
     SnapshotResource(
@@ -59,14 +56,12 @@ public class SnapshotResource {
             SnapshotRows rows,
             Snapshots snapshots,
             Commands commands,
-            Idempotency idempotency,
             Paging paging) {
         this.access = access;
         this.streams = streams;
         this.rows = rows;
         this.snapshots = snapshots;
         this.commands = commands;
-        this.idempotency = idempotency;
         this.paging = paging;
     }
 
@@ -162,7 +157,6 @@ public class SnapshotResource {
         Window window = paging.window(uri);
         List<StreamSnapshot> all = access.require(
                 account,
-                Permission.STREAMS_READ,
                 (scope, _) -> rows.of(scope, account).stream()
                         .filter(row -> stream == null || row.stream.equals(stream))
                         .map(Snapshots::view)
@@ -179,22 +173,17 @@ public class SnapshotResource {
             description = "It is taken in the background; read it until `state` is no longer `creating`. An account"
                     + " keeps at most 20 besides the scheduled ones. Each counts as one stream and as storage "
                     + "of the account.",
+            dryRun = true,
             parameters = "IdemKey")
     @Returns(status = 201)
-    public RestResponse<StreamSnapshot> create(
-            @PathParam("account") String account,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<StreamSnapshotCreate> body) {
+    public RestResponse<StreamSnapshot> create(@PathParam("account") String account, Body<StreamSnapshotCreate> body) {
         StreamSnapshotCreate form = body.read();
-        access.require(account, Permission.STREAMS_WRITE);
+        access.require(account);
         RestoreForm.requireStreamName("stream", form.stream());
-        StreamAccess.Found found = streams.find(account, form.stream(), Permission.STREAMS_WRITE);
-        return commands.create(
-                account,
-                dryRun,
-                body.bytes(),
-                SnapshotEntity.collection(account),
-                scope -> snapshots.create(scope, found, form));
+        StreamAccess.Found found = streams.find(account, form.stream());
+        return commands.inTransaction(account, scope -> snapshots.create(scope, found, form))
+                .once(body)
+                .created(SnapshotEntity.collection(account));
     }
 
     @GET
@@ -202,8 +191,7 @@ public class SnapshotResource {
     @Path("/{snapshot}")
     @Endpoint(id = "getSnapshot", summary = "Get a snapshot")
     public RestResponse<StreamSnapshot> get(@PathParam("account") String account, @PathParam("snapshot") String id) {
-        return Etags.ok(access.require(
-                account, Permission.STREAMS_READ, (scope, _) -> Snapshots.view(rows.get(scope, account, id))));
+        return Etags.ok(access.require(account, (scope, _) -> Snapshots.view(rows.get(scope, account, id))));
     }
 
     @DELETE
@@ -212,13 +200,12 @@ public class SnapshotResource {
     @Endpoint(
             id = "deleteSnapshot",
             summary = "Delete a snapshot",
-            description = "This cannot be undone. Its storage is freed in the background.")
-    public RestResponse<Object> delete(
-            @PathParam("account") String account,
-            @PathParam("snapshot") String id,
-            @QueryParam("dry_run") boolean dryRun) {
-        access.require(account, Permission.STREAMS_WRITE);
-        return commands.delete(account, dryRun, scope -> snapshots.delete(scope, rows.get(scope, account, id)));
+            description = "This cannot be undone. Its storage is freed in the background.",
+            dryRun = true)
+    public RestResponse<Object> delete(@PathParam("account") String account, @PathParam("snapshot") String id) {
+        access.require(account);
+        return commands.inTransaction(account, scope -> snapshots.delete(scope, rows.get(scope, account, id)))
+                .noContent();
     }
 
     @POST
@@ -230,31 +217,30 @@ public class SnapshotResource {
             summary = "Restore a snapshot as a new stream",
             description = "It runs in the background; read the snapshot until `restore.state` is no longer "
                     + "`running`. A snapshot with consumers also needs `consumers:write`.",
+            dryRun = true,
             parameters = "IdemKey")
     @Returns(status = 202)
     public RestResponse<StreamSnapshot> restore(
-            @PathParam("account") String account,
-            @PathParam("snapshot") String id,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<SnapshotRestoreRequest> body) {
+            @PathParam("account") String account, @PathParam("snapshot") String id, Body<SnapshotRestoreRequest> body) {
         SnapshotRestoreRequest form = body.read();
-        if (dryRun) {
-            SnapshotEntity row = restorable(account, id);
-            snapshots.checkedConfig(row, form);
-            return DryRuns.answer(
-                    DryRun.action(Map.of("messages", Long.toString(row.messages), "consumers", row.consumers)));
-        }
-        return idempotency.once(body.bytes(), () -> {
-            ObjectNode config = snapshots.checkedConfig(restorable(account, id), form);
-            return access.require(account, Permission.STREAMS_WRITE, (scope, _) -> {
-                StreamSnapshot after = snapshots.restore(scope, rows.get(scope, account, id), config);
-                return idempotency.settle(new Answer<>(202, after, after, after.etag(), null));
-            });
-        });
+        return commands.staged(() -> {
+                    ObjectNode config = snapshots.checkedConfig(restorable(account, id), form);
+                    return commands.inTransaction(account, scope -> {
+                        access.check(scope, account);
+                        return snapshots.restore(scope, rows.get(scope, account, id), config);
+                    });
+                })
+                .plan(() -> {
+                    SnapshotEntity row = restorable(account, id);
+                    snapshots.checkedConfig(row, form);
+                    return DryRun.action(Map.of("messages", Long.toString(row.messages), "consumers", row.consumers));
+                })
+                .once(body)
+                .answer(after -> Answer.of(202, after));
     }
 
     private SnapshotEntity restorable(String account, String id) {
-        return access.require(account, Permission.STREAMS_WRITE, (scope, _) -> {
+        return access.require(account, (scope, _) -> {
             SnapshotEntity row = rows.get(scope, account, id);
             if (row.consumers > 0) {
                 scope.require(Permission.CONSUMERS_WRITE);

@@ -1,9 +1,8 @@
 package io.penstock.controlplane.recovery.snapshot;
 
-import io.penstock.controlplane.platform.web.Answer;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.command.Change;
 import io.penstock.controlplane.clients.command.Commands;
-import io.penstock.controlplane.clients.command.DryRuns;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -14,7 +13,6 @@ import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Window;
 import io.penstock.controlplane.platform.web.Body;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.streams.stream.StreamAccess;
@@ -33,7 +31,6 @@ import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
-import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
@@ -51,24 +48,14 @@ public class SnapshotScheduleResource {
     private final StreamAccess streams;
     private final SnapshotSchedules schedules;
     private final Commands commands;
-    private final DryRuns dryRuns;
-    private final Idempotency idempotency;
     private final Paging paging;
 
     SnapshotScheduleResource(
-            AccountAccess access,
-            StreamAccess streams,
-            SnapshotSchedules schedules,
-            Commands commands,
-            DryRuns dryRuns,
-            Idempotency idempotency,
-            Paging paging) {
+            AccountAccess access, StreamAccess streams, SnapshotSchedules schedules, Commands commands, Paging paging) {
         this.access = access;
         this.streams = streams;
         this.schedules = schedules;
         this.commands = commands;
-        this.dryRuns = dryRuns;
-        this.idempotency = idempotency;
         this.paging = paging;
     }
 
@@ -168,8 +155,7 @@ public class SnapshotScheduleResource {
     @Endpoint(id = "listSnapshotSchedules", summary = "List snapshot schedules")
     public Paging.Page<SnapshotSchedule> list(@PathParam("account") String account, @Context UriInfo uri) {
         Window window = paging.window(uri);
-        List<SnapshotSchedule> all =
-                access.require(account, Permission.STREAMS_READ, (scope, _) -> schedules.list(scope, account));
+        List<SnapshotSchedule> all = access.require(account, (scope, _) -> schedules.list(scope, account));
         return paging.slice(window, all, SnapshotSchedule::stream);
     }
 
@@ -180,25 +166,17 @@ public class SnapshotScheduleResource {
             id = "createSnapshotSchedule",
             summary = "Schedule snapshots of a stream or bucket",
             description = "A stream has at most one schedule, and an account 20.",
+            dryRun = true,
             parameters = "IdemKey")
     @Returns(status = 201)
     public RestResponse<SnapshotSchedule> create(
-            @PathParam("account") String account,
-            @QueryParam("dry_run") boolean dryRun,
-            Body<SnapshotScheduleCreate> body) {
+            @PathParam("account") String account, Body<SnapshotScheduleCreate> body) {
         SnapshotScheduleCreate form = body.read();
         RestoreForm.requireStreamName("stream", form.stream());
-        StreamAccess.Found found = streams.find(account, form.stream(), Permission.STREAMS_WRITE);
-        if (dryRun) {
-            return DryRuns.answer(dryRuns.of(account, scope -> schedules.create(scope, found, form)));
-        }
-        String path = SnapshotScheduleEntity.path(account, found.name());
-        return idempotency.once(
-                body.bytes(),
-                () -> access.require(account, Permission.STREAMS_WRITE, (scope, _) -> {
-                    SnapshotSchedule made = schedules.create(scope, found, form).after();
-                    return idempotency.settle(Answer.created(made, made.etag(), path));
-                }));
+        StreamAccess.Found found = streams.find(account, form.stream());
+        return change(account, scope -> schedules.create(scope, found, form))
+                .once(body)
+                .created(_ -> SnapshotScheduleEntity.path(account, found.name()));
     }
 
     @GET
@@ -207,8 +185,7 @@ public class SnapshotScheduleResource {
     @Endpoint(id = "getSnapshotSchedule", summary = "Get a snapshot schedule")
     public RestResponse<SnapshotSchedule> get(
             @PathParam("account") String account, @PathParam("stream") String stream) {
-        return Etags.ok(
-                access.require(account, Permission.STREAMS_READ, (scope, _) -> schedules.get(scope, account, stream)));
+        return Etags.ok(access.require(account, (scope, _) -> schedules.get(scope, account, stream)));
     }
 
     @PATCH
@@ -219,25 +196,17 @@ public class SnapshotScheduleResource {
             id = "updateSnapshotSchedule",
             summary = "Change a snapshot schedule",
             description = "A lower `keep` takes effect after the next successful run.",
+            dryRun = true,
             parameters = "IfMatchRequired")
     public RestResponse<SnapshotSchedule> update(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun,
             Body<SnapshotSchedulePatch> body) {
         JsonNode given = body.object();
         SnapshotSchedulePatch patch = body.read();
-        Function<Scope, Outcome<SnapshotSchedule>> work =
-                scope -> schedules.update(scope, account, stream, ifMatch, given, patch);
-        if (dryRun) {
-            access.require(account, Permission.STREAMS_WRITE);
-            return DryRuns.answer(dryRuns.of(account, work));
-        }
-        return Etags.ok(access.require(
-                account,
-                Permission.STREAMS_WRITE,
-                (scope, _) -> work.apply(scope).after()));
+        return change(account, scope -> schedules.update(scope, account, stream, ifMatch, given, patch))
+                .ok();
     }
 
     @DELETE
@@ -246,13 +215,20 @@ public class SnapshotScheduleResource {
     @Endpoint(
             id = "deleteSnapshotSchedule",
             summary = "Delete a snapshot schedule",
-            description = "Its snapshots stay. A new schedule of the same stream counts them as its own.")
+            description = "Its snapshots stay. A new schedule of the same stream counts them as its own.",
+            dryRun = true)
     public RestResponse<Object> delete(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
-            @HeaderParam("If-Match") String ifMatch,
-            @QueryParam("dry_run") boolean dryRun) {
-        access.require(account, Permission.STREAMS_WRITE);
-        return commands.delete(account, dryRun, scope -> schedules.delete(scope, account, stream, ifMatch));
+            @HeaderParam("If-Match") String ifMatch) {
+        return change(account, scope -> schedules.delete(scope, account, stream, ifMatch))
+                .noContent();
+    }
+
+    private Change<SnapshotSchedule> change(String account, Function<Scope, Outcome<SnapshotSchedule>> work) {
+        return commands.inTransaction(account, scope -> {
+            access.check(scope, account);
+            return work.apply(scope);
+        });
     }
 }

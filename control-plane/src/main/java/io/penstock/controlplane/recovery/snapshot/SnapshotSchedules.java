@@ -2,7 +2,6 @@ package io.penstock.controlplane.recovery.snapshot;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.command.Outcome;
-import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.controlplane.recovery.snapshot.SnapshotScheduleResource.SnapshotSchedule;
@@ -34,14 +33,12 @@ class SnapshotSchedules {
     private final SnapshotRows rows;
     private final Snapshots snapshots;
     private final ScheduledRuns runs;
-    private final Audit audit;
     private final Clock clock;
 
-    SnapshotSchedules(SnapshotRows rows, Snapshots snapshots, ScheduledRuns runs, Audit audit, Clock clock) {
+    SnapshotSchedules(SnapshotRows rows, Snapshots snapshots, ScheduledRuns runs, Clock clock) {
         this.rows = rows;
         this.snapshots = snapshots;
         this.runs = runs;
-        this.audit = audit;
         this.clock = clock;
     }
 
@@ -81,7 +78,8 @@ class SnapshotSchedules {
         row.createdAt = clock.instant().truncatedTo(ChronoUnit.SECONDS);
         runs.planNext(scope, row);
         rows.add(row);
-        return Outcome.of(audited(scope, "snapshot_schedule.created", row));
+        SnapshotSchedule after = view(row, rows.of(scope, row.accountId));
+        return audited(Outcome.of(after), "created", after);
     }
 
     /** @param given the patch as it was sent, which tells a null from a field that was left out */
@@ -110,7 +108,8 @@ class SnapshotSchedules {
         if (row.nextAt.isAfter(clock.instant())) {
             runs.planNext(scope, row);
         }
-        Outcome<SnapshotSchedule> outcome = Outcome.changed(before, audited(scope, "snapshot_schedule.updated", row));
+        SnapshotSchedule after = view(row, rows.of(scope, account));
+        Outcome<SnapshotSchedule> outcome = audited(Outcome.changed(before, after), "updated", after);
         return row.keep < before.keep()
                 ? outcome.warning(
                         "The next successful run deletes all scheduled snapshots but the newest " + row.keep + ".")
@@ -123,7 +122,8 @@ class SnapshotSchedules {
         Etags.check(ifMatch, etag(row));
         runs.stop(scope, row);
         rows.remove(row);
-        return Outcome.deleted(audited(scope, "snapshot_schedule.deleted", row));
+        SnapshotSchedule before = view(row, rows.of(scope, account));
+        return audited(Outcome.deleted(before), "deleted", before);
     }
 
     private SnapshotScheduleEntity find(Scope scope, String account, String stream) {
@@ -176,14 +176,12 @@ class SnapshotSchedules {
         return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, "range", reason);
     }
 
-    private SnapshotSchedule audited(Scope scope, String action, SnapshotScheduleEntity row) {
-        SnapshotSchedule shown = view(row, rows.of(scope, row.accountId));
-        audit.success(
-                scope,
-                action,
-                SnapshotScheduleEntity.path(row.accountId, row.stream),
-                Map.of("stream", row.stream, "every", shown.every(), "keep", row.keep));
-        return shown;
+    private static Outcome<SnapshotSchedule> audited(
+            Outcome<SnapshotSchedule> outcome, String verb, SnapshotSchedule shown) {
+        return outcome.audited(
+                "snapshot_schedule." + verb,
+                SnapshotScheduleEntity.path(shown.accountId(), shown.stream()),
+                Map.of("stream", shown.stream(), "every", shown.every(), "keep", shown.keep()));
     }
 
     /** The tag covers only the settings, so a run does not fail somebody's edit. */

@@ -161,18 +161,17 @@ class Snapshots {
         return config;
     }
 
-    StreamSnapshot restore(Scope scope, SnapshotEntity row, ObjectNode config) {
+    Outcome<StreamSnapshot> restore(Scope scope, SnapshotEntity row, ObjectNode config) {
         requireReady(row);
         row.restoreConfig = config.toString();
         row.restoredBytes = 0;
         row.error = null;
         queue(scope, row, State.RESTORING);
-        audit.success(
-                scope,
-                "snapshot.restored",
-                row.path(),
-                Map.of("stream", row.stream, "name", config.path("name").asText()));
-        return view(row);
+        return Outcome.of(view(row))
+                .audited(
+                        "snapshot.restored",
+                        row.path(),
+                        Map.of("stream", row.stream, "name", config.path("name").asText()));
     }
 
     private void queue(Scope scope, SnapshotEntity row, State state) {
