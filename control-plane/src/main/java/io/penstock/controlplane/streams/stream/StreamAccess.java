@@ -175,14 +175,8 @@ public class StreamAccess {
 
     /** As {@link #find}, for what needs nothing of the stream but that it is there; asks the broker only where it may be deleted. */
     public void require(String account, String stream) {
-        require(account, stream, request.permission());
-    }
-
-    /** Checks a permission other than the operation's. */
-    public void require(String account, String stream, Permission permission) {
         String name = checked(stream);
-        Optional<StreamRecord> record =
-                access.require(account, permission, (scope, row) -> records.find(account, name));
+        Optional<StreamRecord> record = access.require(account, (scope, row) -> records.find(account, name));
         if (record.isPresent()
                 && record.get().deletedAt() != null
                 && record.get().deleted(jetStream.stream(account, name))) {
