@@ -1,5 +1,11 @@
 package io.penstock.controlplane;
 
+import org.jboss.resteasy.reactive.RestResponse;
+import com.tngtech.archunit.core.domain.JavaMethod;
+import io.penstock.controlplane.platform.web.RequestInfo;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.clients.command.Change;
+import io.penstock.controlplane.clients.command.Commands;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameStartingWith;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -60,6 +66,37 @@ class ArchitectureTest {
     @Test
     void packagesFormNoCycle() {
         slices().matching("io.penstock.(**)").should().beFreeOfCycles().check(CLASSES);
+    }
+
+    @Test
+    void onlyCommandsKnowWhetherARequestIsADryRun() {
+        noClasses()
+                .that()
+                .doNotBelongToAnyOf(Commands.class)
+                .should()
+                .callMethod(RequestInfo.class, "dryRun")
+                .check(CLASSES);
+    }
+
+    /** An operation that offers a dry run but calls no {@code Change} would make the change for real. */
+    @Test
+    void everyOperationWithADryRunEndsInAChange() {
+        assertThat(CLASSES.stream()
+                        .flatMap(type -> type.getMethods().stream())
+                        .filter(method -> method.tryGetAnnotationOfType(Endpoint.class)
+                                .filter(Endpoint::dryRun)
+                                .isPresent()))
+                .isNotEmpty()
+                .allMatch(method -> runsAChange(method, 3));
+    }
+
+    private static boolean runsAChange(JavaMethod method, int depth) {
+        return method.getOwner().isEquivalentTo(Change.class)
+                || (depth > 0
+                        && method.getMethodCallsFromSelf().stream()
+                                .flatMap(call -> call.getTarget().resolveMember().stream())
+                                .filter(called -> called.getRawReturnType().isEquivalentTo(RestResponse.class))
+                                .anyMatch(called -> runsAChange(called, depth - 1)));
     }
 
     @Test

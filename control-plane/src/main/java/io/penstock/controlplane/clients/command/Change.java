@@ -1,6 +1,5 @@
 package io.penstock.controlplane.clients.command;
 
-import io.penstock.controlplane.platform.web.Answer;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Shown;
 import java.time.Instant;
@@ -16,13 +15,21 @@ import org.jboss.resteasy.reactive.RestResponse;
  * that names its answer runs one of the two.
  */
 public final class Change<T> {
-    /** Applies a change. */
-    interface Work<T> {
-        /**
-         * @param earlier when an earlier call with this idempotency key began, if that left no answer
-         * @param beforeCommit gets the result inside the transaction, if a transaction is the last step
-         */
-        Outcome<T> apply(Optional<Instant> earlier, Consumer<T> beforeCommit);
+    /**
+     * One run of a change's work.
+     *
+     * @param earlier when an earlier call with this idempotency key began, if that left no answer
+     * @param beforeCommit gets the result inside the transaction, if a transaction is the last step
+     * @param begun whether other steps of the change have run already
+     */
+    record Attempt<T>(Optional<Instant> earlier, Consumer<T> beforeCommit, boolean begun) {
+        Attempt<T> afterFirstStep() {
+            return new Attempt<>(earlier, beforeCommit, true);
+        }
+
+        Attempt<T> beforeLastStep() {
+            return new Attempt<>(earlier, _ -> {}, begun);
+        }
     }
 
     /** What an operation does with an Idempotency-Key. */
@@ -33,12 +40,12 @@ public final class Change<T> {
     }
 
     private final Commands commands;
-    Work<T> work;
+    Function<Attempt<T>, Outcome<T>> work;
     Supplier<?> plan;
     Key key = Key.IGNORED;
     byte[] body;
 
-    Change(Commands commands, Work<T> work) {
+    Change(Commands commands, Function<Attempt<T>, Outcome<T>> work) {
         this.commands = commands;
         this.work = work;
     }
@@ -68,16 +75,16 @@ public final class Change<T> {
 
     /** Audits a change in the broker after its answer, also a refusal. A database change uses {@link Outcome#audited}. */
     public Change<T> audited(String account, String action, String resource, Map<String, ?> details) {
-        Work<T> inner = work;
-        work = (earlier, _) -> commands.audited(account, action, resource, details, () -> inner.apply(earlier, _ -> {}));
+        Function<Attempt<T>, Outcome<T>> inner = work;
+        work = attempt -> commands.audited(account, action, resource, details, () -> inner.apply(attempt.beforeLastStep()));
         return this;
     }
 
     /** Adds a step after the work. A call whose step fails has no stored answer, so its repeat runs both again. */
     public Change<T> then(Consumer<Outcome<T>> step) {
-        Work<T> inner = work;
-        work = (earlier, _) -> {
-            Outcome<T> outcome = inner.apply(earlier, _ -> {});
+        Function<Attempt<T>, Outcome<T>> inner = work;
+        work = attempt -> {
+            Outcome<T> outcome = inner.apply(attempt.beforeLastStep());
             step.accept(outcome);
             return outcome;
         };
@@ -86,9 +93,9 @@ public final class Change<T> {
 
     /** As {@link #then}, but the transaction still stores the answer, so a repeat never runs the step again. */
     public Change<T> afterCommit(Consumer<T> step) {
-        Work<T> inner = work;
-        work = (earlier, beforeCommit) -> {
-            Outcome<T> outcome = inner.apply(earlier, beforeCommit);
+        Function<Attempt<T>, Outcome<T>> inner = work;
+        work = attempt -> {
+            Outcome<T> outcome = inner.apply(attempt);
             step.accept(outcome.after());
             return outcome;
         };

@@ -1,6 +1,6 @@
 package io.penstock.controlplane.clients.command;
 
-import io.penstock.controlplane.platform.web.Answer;
+import io.penstock.controlplane.clients.command.Change.Attempt;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.Optional;
@@ -12,7 +12,6 @@ import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.platform.audit.Audit;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
-import io.penstock.controlplane.platform.web.Idempotency;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.web.Shown;
 import io.penstock.support.web.Etags;
@@ -51,31 +50,30 @@ public class Commands {
      * operation's permission again, and stores the audit event and the answer. Its plan is {@link #rolledBack}.
      */
     public <T> Change<T> inTransaction(String id, Function<Scope, Outcome<T>> work) {
-        return new Change<T>(this, (_, beforeCommit) -> transaction(id, work, beforeCommit))
-                .plan(() -> rolledBack(id, work));
-    }
-
-    /** Runs one transaction of a larger change now, with its permission and audit events. It stores no answer. */
-    public <T> T commit(String id, Function<Scope, Outcome<T>> work) {
-        return transaction(id, work, _ -> {}).after();
-    }
-
-    private <T> Outcome<T> transaction(String id, Function<Scope, Outcome<T>> work, Consumer<T> beforeCommit) {
-        if (request.dryRun()) {
-            throw new IllegalStateException("a dry run must not commit");
-        }
-        return tenancy.onResource(request.principal(), id, scope -> {
-            Outcome<T> outcome = work.apply(request.authorize(scope));
-            outcome.events().forEach(event -> audit.success(scope, event.action(), event.resource(), event.details()));
-            beforeCommit.accept(outcome.after());
-            return outcome;
-        });
+        return new Change<T>(this, attempt -> transaction(id, work, attempt)).plan(() -> rolledBack(id, work));
     }
 
     /** As {@link #inTransaction}, for an id that must be an organisation's. */
     public <T> Change<T> inOrganization(String org, Function<Scope, Outcome<T>> work) {
-        return staged(() -> inTransaction(Tenancy.organization(org), work))
-                .plan(() -> rolledBack(Tenancy.organization(org), work));
+        return inTransaction(Tenancy.organization(org), work);
+    }
+
+    /** Runs one transaction of a larger change now, with its audit events. It stores no answer. */
+    public <T> T commit(String id, Function<Scope, Outcome<T>> work) {
+        return transaction(id, work, new Attempt<>(Optional.empty(), _ -> {}, true)).after();
+    }
+
+    private <T> Outcome<T> transaction(String id, Function<Scope, Outcome<T>> work, Attempt<T> attempt) {
+        if (request.dryRun()) {
+            throw new IllegalStateException("a dry run must not commit");
+        }
+        return tenancy.onResource(request.principal(), id, scope -> {
+            // What an earlier step did must be recorded, even if the caller has lost the permission since.
+            Outcome<T> outcome = work.apply(attempt.begun() ? scope : request.authorize(scope));
+            outcome.events().forEach(event -> audit.success(scope, event.action(), event.resource(), event.details()));
+            attempt.beforeCommit().accept(outcome.after());
+            return outcome;
+        });
     }
 
     /** A change in the broker or another service, or one of several transactions. */
@@ -93,12 +91,12 @@ public class Commands {
 
     /** As {@link #of}. The work learns when an earlier call with the same key began, if that left no answer. */
     public <T> Change<T> resumable(Function<Optional<Instant>, T> work) {
-        return new Change<>(this, (earlier, _) -> Outcome.of(work.apply(earlier)));
+        return new Change<>(this, attempt -> Outcome.of(work.apply(attempt.earlier())));
     }
 
     /** A change whose first steps return its last one, usually a transaction. A dry run skips them all. */
     public <T> Change<T> staged(Supplier<Change<T>> steps) {
-        return new Change<>(this, (earlier, beforeCommit) -> steps.get().work.apply(earlier, beforeCommit));
+        return new Change<>(this, attempt -> steps.get().work.apply(attempt.afterFirstStep()));
     }
 
     /** Runs the work with all its checks and constraints, rolls it back and tells what it did. */
@@ -121,17 +119,16 @@ public class Commands {
         }
         Function<Optional<Instant>, Answer<R>> work = earlier -> {
             AtomicReference<Answer<R>> settled = new AtomicReference<>();
-            Outcome<T> outcome = change.work.apply(earlier, result -> {
-                if (change.key != Change.Key.IGNORED) {
-                    settled.set(idempotency.settle(answer.apply(result)));
-                }
-            });
+            Consumer<T> beforeCommit = change.key == Change.Key.IGNORED
+                    ? _ -> {}
+                    : result -> settled.set(idempotency.settle(answer.apply(result)));
+            Outcome<T> outcome = change.work.apply(new Attempt<>(earlier, beforeCommit, false));
             return settled.get() != null ? settled.get() : answer.apply(outcome.after());
         };
         return switch (change.key) {
             case IGNORED -> Idempotency.respond(work.apply(Optional.empty()));
-            case OPTIONAL -> idempotency.onceResuming(change.body, work);
-            case REQUIRED -> idempotency.onceRequired(change.body, () -> work.apply(Optional.empty()));
+            case OPTIONAL -> idempotency.once(change.body, work);
+            case REQUIRED -> idempotency.onceRequired(change.body, work);
         };
     }
 
@@ -140,52 +137,5 @@ public class Commands {
         Object plan = Objects.requireNonNull(change.plan, "the operation declares a dry run, but has no plan")
                 .get();
         return (RestResponse<R>) RestResponse.ok(plan instanceof Outcome<?> outcome ? dryRuns.view(outcome) : plan);
-    }
-
-    // OLD
-    /**
-     * Makes an object that belongs to the object `parent`; at most once for a key.
-     *
-     * @param path what stands before its id in its address
-     */
-    public <T extends Shown> RestResponse<T> create(
-            String parent, boolean dryRun, byte[] body, String path, Function<Scope, Outcome<T>> work) {
-        if (dryRun) {
-            return planned(parent, work);
-        }
-        return idempotency.once(
-                body,
-                () -> tenancy.onResource(
-                        request.principal(),
-                        parent,
-                        scope -> idempotency.settle(Answer.created(
-                                path, work.apply(scope).after()))));
-    }
-
-    /** Changes the object `id` and shows it. */
-    public <T extends Shown> RestResponse<T> update(String id, boolean dryRun, Function<Scope, Outcome<T>> work) {
-        return dryRun
-                ? planned(id, work)
-                : Etags.ok(tenancy.onResource(request.principal(), id, work).after());
-    }
-
-    /** Removes the object `id`; then `afterwards` runs. */
-    public RestResponse<Object> delete(
-            String id, boolean dryRun, Function<Scope, ? extends Outcome<?>> work, Runnable afterwards) {
-        if (dryRun) {
-            return planned(id, work);
-        }
-        tenancy.onResource(request.principal(), id, work);
-        afterwards.run();
-        return RestResponse.noContent();
-    }
-
-    /** As {@link #delete}, and that is all. */
-    public RestResponse<Object> delete(String id, boolean dryRun, Function<Scope, ? extends Outcome<?>> work) {
-        return delete(id, dryRun, work, () -> {});
-    }
-
-    private <T> RestResponse<T> planned(String id, Function<Scope, ? extends Outcome<?>> work) {
-        return DryRuns.answer(dryRuns.of(id, work));
     }
 }

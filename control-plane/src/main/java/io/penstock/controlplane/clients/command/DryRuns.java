@@ -23,7 +23,7 @@ import org.jboss.resteasy.reactive.RestResponse;
  * run cannot say something else than the change would.
  */
 @ApplicationScoped
-public class DryRuns {
+class DryRuns {
     /** Fields that tell when and not what. */
     private static final List<String> NOISE = List.of("etag", "updated_at", "sync", "usage");
 
@@ -49,19 +49,9 @@ public class DryRuns {
     }
 
     /** Runs the change on the object `id` and takes it back. */
-    public DryRun of(String id, Function<Scope, ? extends Outcome<?>> work) {
-        return undone(undoing -> tenancy.onResource(request.principal(), id, undoing), work);
-    }
-
-    /** As {@link #of}, for what belongs to the organisation itself. */
-    public DryRun ofOrganization(String org, Function<Scope, ? extends Outcome<?>> work) {
-        return undone(undoing -> tenancy.onOrganization(request.principal(), org, undoing), work);
-    }
-
-    private DryRun undone(
-            Function<Function<Scope, DryRun>, DryRun> transaction, Function<Scope, ? extends Outcome<?>> work) {
+    DryRun of(String id, Function<Scope, ? extends Outcome<?>> work) {
         try {
-            return transaction.apply(scope -> {
+            return tenancy.onResource(request.principal(), id, scope -> {
                 throw new Undone(work.apply(scope));
             });
         } catch (Undone undone) {
@@ -69,7 +59,7 @@ public class DryRuns {
         }
     }
 
-    public DryRun view(Outcome<?> outcome) {
+    DryRun view(Outcome<?> outcome) {
         JsonNode before = shown(outcome.before());
         JsonNode after = shown(outcome.after());
         return new DryRun(
@@ -83,11 +73,5 @@ public class DryRuns {
         ObjectNode node = json.valueToTree(view);
         node.remove(NOISE);
         return node;
-    }
-
-    /** Answers a dry run. Its body stands in for the operation's declared result, and is written by its own class. */
-    @SuppressWarnings("unchecked")
-    public static <T> RestResponse<T> answer(Object plan) {
-        return (RestResponse<T>) RestResponse.ok(plan);
     }
 }

@@ -10,7 +10,7 @@ import io.penstock.controlplane.clients.accountservice.AccountService.Reason;
 import io.penstock.controlplane.clients.billing.Billing;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.platform.tenancy.Window;
-import io.penstock.controlplane.platform.web.Answer;
+import io.penstock.controlplane.clients.command.Answer;
 import io.penstock.controlplane.platform.web.Paging;
 import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.tenants.plan.DirectoryFeed;

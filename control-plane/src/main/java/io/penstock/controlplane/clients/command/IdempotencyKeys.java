@@ -1,4 +1,4 @@
-package io.penstock.controlplane.platform.web;
+package io.penstock.controlplane.clients.command;
 
 import io.penstock.controlplane.platform.tenancy.Principal;
 import io.penstock.support.sql.Sql;

@@ -1,4 +1,4 @@
-package io.penstock.controlplane.platform.web;
+package io.penstock.controlplane.clients.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.support.web.Tagged;
@@ -17,16 +17,6 @@ public record Answer<T>(int status, T entity, Object stored, String etag, String
             case null, default -> null;
         };
         return new Answer<>(status, entity, entity, etag, null);
-    }
-
-    // OLD
-    public static <T> Answer<T> created(T entity, String etag, String location) {
-        return new Answer<>(201, entity, entity, etag, location);
-    }
-
-    // OLD
-    public static <T extends Shown> Answer<T> created(String path, T made) {
-        return created(made, made.etag(), path + made.id());
     }
 
     public Answer<T> at(String address) {

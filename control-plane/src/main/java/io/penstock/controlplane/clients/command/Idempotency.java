@@ -1,5 +1,7 @@
-package io.penstock.controlplane.platform.web;
+package io.penstock.controlplane.clients.command;
 
+import io.penstock.controlplane.platform.web.Problems;
+import io.penstock.controlplane.platform.web.RequestInfo;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.util.RawValue;
@@ -31,7 +33,7 @@ import org.jboss.resteasy.reactive.RestResponse.ResponseBuilder;
  * an answer of its own (5xx, or its process died) leaves the key open: the next call with it goes on, and is told since when.
  */
 @ApplicationScoped
-public class Idempotency {
+class Idempotency {
     /** A running call renews its lease; without that its process is dead, and the next call goes on. */
     static final Duration LEASE = Duration.ofSeconds(10);
 
@@ -70,36 +72,31 @@ public class Idempotency {
         }
     }
 
-    /** Runs `work` at most once for the key of this request; without a key it just runs. */
-    public <T> RestResponse<T> once(byte[] body, Supplier<Answer<T>> work) {
-        return onceResuming(body, earlier -> work.get());
-    }
-
     /**
-     * As {@link #once}, for what is done elsewhere and may have been done by a run that left no answer: `work` is told when that began,
-     * and takes what it made for its own.
+     * Runs `work` at most once for the key of this request; without a key it just runs. If an earlier run left no answer, `work` is
+     * told when that began, and takes what it made for its own.
      */
-    public <T> RestResponse<T> onceResuming(byte[] body, Function<Optional<Instant>, Answer<T>> work) {
+    <T> RestResponse<T> once(byte[] body, Function<Optional<Instant>, Answer<T>> work) {
         String key = request.header(IdempotencyKey.HEADER);
         return key == null ? respond(work.apply(Optional.empty())) : once(key, body, work);
     }
 
     /** As {@link #once}, for calls that give a secret: the key is required. */
-    public <T> RestResponse<T> onceRequired(byte[] body, Supplier<Answer<T>> work) {
+    <T> RestResponse<T> onceRequired(byte[] body, Function<Optional<Instant>, Answer<T>> work) {
         String key = request.header(IdempotencyKey.HEADER);
         if (key == null) {
             throw ProblemException.of(
                     ErrorCode.IDEMPOTENCY_KEY_REQUIRED,
                     "Send a fresh random Idempotency-Key, and the same one when you repeat the call.");
         }
-        return once(key, body, earlier -> work.get());
+        return once(key, body, work);
     }
 
     /**
      * Within the transaction of a change: keeps its answer together with it, so that a process that dies after the commit leaves both
      * or neither.
      */
-    public <T> Answer<T> settle(Answer<T> answer) {
+    <T> Answer<T> settle(Answer<T> answer) {
         if (RUN.isBound()) {
             Run run = RUN.get();
             requireOwn(keys.store(
@@ -232,7 +229,7 @@ public class Idempotency {
         }
     }
 
-    public static <T> RestResponse<T> respond(Answer<T> answer) {
+    static <T> RestResponse<T> respond(Answer<T> answer) {
         if (answer.status() == 204) {
             return RestResponse.noContent();
         }
