@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.Sample;
 import io.penstock.controlplane.activity.sample.StreamSample;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -47,10 +49,10 @@ public final class SampleOf {
     /** A null status was not read. */
     public static StreamSample stream(String info, String status, ConsumerSample... consumers) {
         return new StreamSample(
-                over(
+                new StreamInfo(over(
                         "created:'2030-01-01T00:00:00Z',state:{messages:10,bytes:1000,first_seq:1,first_ts:'2030-01-01T00:00:00Z'},"
                                 + "config:{name:'S',retention:'limits',storage:'file',discard:'old',num_replicas:3,max_bytes:1000000,max_msgs:-1}",
-                        info),
+                        info)),
                 status == null ? MissingNode.getInstance() : over(STATUS, status),
                 List.of(consumers),
                 true);
@@ -58,10 +60,10 @@ public final class SampleOf {
 
     public static ConsumerSample consumer(String info, String status) {
         return new ConsumerSample(
-                over(
+                new ConsumerInfo(over(
                         "name:'C',stream_name:'S',created:'2030-01-01T00:00:00Z',config:{durable_name:'C',ack_policy:'explicit',"
                                 + "ack_wait:1000000000,max_deliver:5,max_ack_pending:1000,metadata:{'penstock.dead_letter_subject':'dead.S.C'}}",
-                        info),
+                        info)),
                 status == null ? MissingNode.getInstance() : over(STATUS, status),
                 Optional.empty());
     }

@@ -92,7 +92,7 @@ public class SiteStatuses {
                     .map(found -> JsonNodeFactory.instance
                             .objectNode()
                             .put("name", found.name())
-                            .<ObjectNode>set("config", found.info().path("config")))
+                            .<ObjectNode>set("config", found.info().config()))
                     .toList();
             Statuses.addTo(
                     copies, copy -> statuses.stream(account, copy.path("name").asText()));

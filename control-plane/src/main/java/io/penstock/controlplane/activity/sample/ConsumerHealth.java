@@ -1,7 +1,7 @@
 package io.penstock.controlplane.activity.sample;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.activity.sample.Health.State;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import java.time.Duration;
 import java.time.Instant;
 
@@ -13,10 +13,10 @@ public final class ConsumerHealth {
     private ConsumerHealth() {}
 
     public static Health of(ConsumerSample consumer, Instant now) {
-        JsonNode info = consumer.info();
+        ConsumerInfo info = consumer.info();
         boolean behind =
                 consumer.lag().filter(lag -> lag.compareTo(LONG_LAG) >= 0).isPresent();
-        boolean acking = BrokerTimes.of(info.at("/ack_floor/last_active"))
+        boolean acking = BrokerTimes.of(info.json().at("/ack_floor/last_active"))
                 .filter(last -> last.plus(LONG_LAG).isAfter(now))
                 .isPresent();
         State blocked = behind && !acking ? State.FAULT : State.WATCH;
@@ -34,50 +34,40 @@ public final class ConsumerHealth {
             case "nobody_pulling" ->
                 !behind && expiresSoon(info)
                         ? Health.STEADY
-                        : new Health(blocked, reason, isPush(info) ? "Nobody subscribes" : "Nobody is pulling");
+                        : new Health(blocked, reason, info.isPush() ? "Nobody subscribes" : "Nobody is pulling");
             case "ack_window_full" ->
                 new Health(
                         blocked,
                         reason,
-                        "All " + Health.count(info.path("num_ack_pending").asLong())
-                                + " messages it may hold are unacknowledged");
+                        "All " + Health.count(info.numAckPending()) + " messages it may hold are unacknowledged");
             default -> new Health(State.WATCH, reason, "Stuck: " + reason.replace('_', ' '));
         };
     }
 
     /** Whether the broker is about to delete an unattended consumer, such as one that listed a bucket's keys. */
-    private static boolean expiresSoon(JsonNode info) {
-        long threshold = info.at("/config/inactive_threshold").asLong();
-        return !info.path("config").has("durable_name") && threshold > 0 && threshold <= LONG_LAG.toNanos();
+    private static boolean expiresSoon(ConsumerInfo info) {
+        long threshold = info.config().path("inactive_threshold").asLong();
+        return !info.config().has("durable_name") && threshold > 0 && threshold <= LONG_LAG.toNanos();
     }
 
-    private static Health moving(JsonNode info, boolean behind) {
+    private static Health moving(ConsumerInfo info, boolean behind) {
         if (behind) {
             return new Health(State.WATCH, "behind", "More than " + LONG_LAG.toMinutes() + " min behind");
         }
-        long redelivered = info.path("num_redelivered").asLong();
-        return redelivered > 0
-                ? new Health(State.WATCH, "redelivering", Health.count(redelivered) + " redelivered")
+        return info.numRedelivered() > 0
+                ? new Health(State.WATCH, "redelivering", Health.count(info.numRedelivered()) + " redelivered")
                 : Health.STEADY;
     }
 
     /** The stall reasons that can be told without the broker's status. */
-    private static String reasonByFigures(JsonNode info) {
-        long out = info.path("num_ack_pending").asLong();
-        long most = info.at("/config/max_ack_pending").asLong();
-        if (info.path("paused").asBoolean()) {
+    private static String reasonByFigures(ConsumerInfo info) {
+        if (info.isPaused()) {
             return "paused";
         }
-        if (most > 0 && out >= most) {
+        if (info.isWindowFull()) {
             return "ack_window_full";
         }
-        boolean attended = isPush(info)
-                ? info.path("push_bound").asBoolean()
-                : out > 0 || info.path("num_waiting").asLong() > 0;
-        return info.path("num_pending").asLong() > 0 && !attended ? "nobody_pulling" : "";
-    }
-
-    static boolean isPush(JsonNode info) {
-        return !info.at("/config/deliver_subject").asText("").isEmpty();
+        boolean attended = info.isPush() ? info.isPushBound() : info.numAckPending() > 0 || info.numWaiting() > 0;
+        return info.numPending() > 0 && !attended ? "nobody_pulling" : "";
     }
 }

@@ -18,16 +18,18 @@ public record Counters(Instant created, long messages, Instant countedSince, lon
         Map<String, Counters> all = new HashMap<>();
         for (StreamSample stream : sample.streams()) {
             if (stream.hasState()) {
-                long last = stream.info().at("/state/last_seq").asLong();
-                all.put(stream.name(), new Counters(created(stream.info()), last, null, 0, 0));
+                long last = stream.info().lastSeq();
+                all.put(stream.name(), new Counters(instant(stream.info().created()), last, null, 0, 0));
             }
             for (ConsumerSample consumer : stream.consumers()) {
                 JsonNode status = consumer.status();
+                long delivered =
+                        consumer.info().json().at("/delivered/consumer_seq").asLong();
                 all.put(
                         new SeriesKey(stream.name(), consumer.name()).text(),
                         new Counters(
-                                created(consumer.info()),
-                                consumer.info().at("/delivered/consumer_seq").asLong(),
+                                instant(consumer.info().created()),
+                                delivered,
                                 BrokerTimes.of(status.path("counted_since")).orElse(null),
                                 status.path("acks").asLong(),
                                 status.path("redeliveries").asLong()));
@@ -36,7 +38,7 @@ public record Counters(Instant created, long messages, Instant countedSince, lon
         return all;
     }
 
-    private static Instant created(JsonNode info) {
-        return BrokerTimes.of(info.path("created")).orElse(Instant.EPOCH);
+    private static Instant instant(JsonNode time) {
+        return BrokerTimes.of(time).orElse(Instant.EPOCH);
     }
 }

@@ -16,9 +16,7 @@ public record Rates(Double messages, Double acks, Double redeliveries) {
     static Map<String, Rates> between(Snapshot earlier, Sample sample, Map<String, Counters> counters, double seconds) {
         Map<String, Rates> all = new HashMap<>();
         Map<String, Long> held = new HashMap<>();
-        sample.streams()
-                .forEach(stream -> held.put(
-                        stream.name(), stream.info().at("/state/messages").asLong()));
+        sample.streams().forEach(stream -> held.put(stream.name(), stream.info().messages()));
         counters.forEach((key, now) -> {
             Counters before = baseline(earlier.counters().get(key), now, earlier.time(), held.get(key));
             if (before != null) {

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.Parallel;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.support.problem.ProblemException;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,12 +62,13 @@ final class Reading {
     }
 
     /** Adds statuses and consumers to the infos of streams. */
-    List<StreamSample> streams(List<JsonNode> infos) {
-        List<JsonNode> led = infos.stream().filter(info -> info.has("state")).toList();
+    List<StreamSample> streams(List<StreamInfo> infos) {
+        List<StreamInfo> led = infos.stream().filter(StreamInfo::hasState).toList();
         Map<String, Rows> listed = consumerInfos(led);
         Map<String, List<ConsumerSample>> consumers =
                 consumers(listed.values().stream()
                                 .flatMap(list -> list.rows().stream())
+                                .map(ConsumerInfo::new)
                                 .toList())
                         .stream()
                         .sorted(Comparator.comparing(ConsumerSample::name))
@@ -73,17 +76,17 @@ final class Reading {
         Map<String, JsonNode> statuses = streamStatuses(led);
 
         return infos.stream()
-                .sorted(Comparator.comparing(Reading::nameOf))
+                .sorted(Comparator.comparing(StreamInfo::name))
                 .map(info -> new StreamSample(
                         info,
-                        statuses.getOrDefault(nameOf(info), UNKNOWN),
-                        consumers.getOrDefault(nameOf(info), List.of()),
-                        listed.getOrDefault(nameOf(info), Rows.FAILED).complete()))
+                        statuses.getOrDefault(info.name(), UNKNOWN),
+                        consumers.getOrDefault(info.name(), List.of()),
+                        listed.getOrDefault(info.name(), Rows.FAILED).complete()))
                 .toList();
     }
 
     /** Adds status and lag to the infos of consumers; when the bound is hit, to those that are furthest behind. */
-    List<ConsumerSample> consumers(List<JsonNode> infos) {
+    List<ConsumerSample> consumers(List<ConsumerInfo> infos) {
         List<ConsumerSample> all = infos.stream()
                 .map(info -> new ConsumerSample(info, UNKNOWN, Optional.empty()))
                 .sorted(Comparator.comparingLong(ConsumerSample::lagMessages).reversed())
@@ -97,20 +100,20 @@ final class Reading {
     }
 
     /** Streams with few consumers come first, so that one with very many does not use up the bound. */
-    private Map<String, Rows> consumerInfos(List<JsonNode> streams) {
+    private Map<String, Rows> consumerInfos(List<StreamInfo> streams) {
         record Share(String stream, int most) {}
         Map<String, Rows> found = new HashMap<>();
         List<Share> shares = new ArrayList<>();
         long left = bounds.consumers();
-        for (JsonNode stream : streams.stream()
-                .sorted(Comparator.comparingLong(Reading::consumerCount))
+        for (StreamInfo stream : streams.stream()
+                .sorted(Comparator.comparingLong(StreamInfo::consumerCount))
                 .toList()) {
-            long count = consumerCount(stream);
+            long count = stream.consumerCount();
             if (count == 0) {
-                found.put(nameOf(stream), Rows.NONE);
+                found.put(stream.name(), Rows.NONE);
             } else if (left > 0) {
                 // The margin is for consumers that were made since the stream was listed.
-                shares.add(new Share(nameOf(stream), (int) Math.min(left, count + BATCH)));
+                shares.add(new Share(stream.name(), (int) Math.min(left, count + BATCH)));
                 left -= count;
             }
         }
@@ -125,13 +128,13 @@ final class Reading {
     }
 
     /** When the bound is hit, mirrors and streams with sources come first, then those written last. */
-    private Map<String, JsonNode> streamStatuses(List<JsonNode> streams) {
+    private Map<String, JsonNode> streamStatuses(List<StreamInfo> streams) {
         List<String> names = streams.stream()
                 .sorted(Comparator.comparing(Reading::hasOrigin)
-                        .thenComparing(info -> info.at("/state/last_ts").asText())
+                        .thenComparing(info -> info.state().path("last_ts").asText())
                         .reversed())
                 .limit(bounds.statuses())
-                .map(Reading::nameOf)
+                .map(StreamInfo::name)
                 .toList();
         List<JsonNode> statuses = inParallel(names, name -> ask("STREAM.STATUS." + name, null));
         Map<String, JsonNode> found = new HashMap<>();
@@ -150,7 +153,7 @@ final class Reading {
         if (consumer.lagMessages() == 0) {
             return Optional.of(Duration.ZERO);
         }
-        Instant now = BrokerTimes.of(consumer.info().path("ts")).orElseGet(clock::instant);
+        Instant now = BrokerTimes.of(consumer.info().json().path("ts")).orElseGet(clock::instant);
         JsonNode pending = status.path("pending").path(0);
         Optional<Instant> oldest;
         if (pending.isObject()) {
@@ -161,7 +164,7 @@ final class Reading {
                     .or(() -> BrokerTimes.of(pending.path("delivered_at")));
         } else if (status.isMissingNode()) {
             return Optional.empty();
-        } else if (consumer.info().path("num_pending").asLong() == 0) {
+        } else if (consumer.info().numPending() == 0) {
             // The pending messages were acknowledged between the two requests.
             return Optional.of(Duration.ZERO);
         } else {
@@ -171,11 +174,11 @@ final class Reading {
     }
 
     private Optional<Instant> firstUndelivered(ConsumerSample consumer) {
-        List<String> filters = consumer.filters().isEmpty() ? List.of(">") : consumer.filters();
+        List<String> filters = consumer.info().subjects();
         if (filters.size() > MOST_FILTERS) {
             return Optional.empty();
         }
-        long from = consumer.info().at("/delivered/stream_seq").asLong() + 1;
+        long from = consumer.info().json().at("/delivered/stream_seq").asLong() + 1;
         return filters.stream()
                 .flatMap(filter ->
                         messageTime(consumer.stream(), body().put("seq", from).put("next_by_subj", filter)).stream())
@@ -231,7 +234,7 @@ final class Reading {
     /** A row comes twice when another is added before it between two pages, or when two regions have its name. */
     private static List<JsonNode> distinct(List<JsonNode> rows, int most) {
         Map<String, JsonNode> byName = new HashMap<>();
-        rows.stream().limit(most).forEach(row -> byName.put(row.path("name").asText(nameOf(row)), row));
+        rows.stream().limit(most).forEach(row -> byName.put(row.path("name").asText(new StreamInfo(row).name()), row));
         return List.copyOf(byName.values());
     }
 
@@ -259,17 +262,8 @@ final class Reading {
         return results;
     }
 
-    private static boolean hasOrigin(JsonNode stream) {
-        return stream.at("/config/mirror").isObject()
-                || !stream.at("/config/sources").isEmpty();
-    }
-
-    private static long consumerCount(JsonNode stream) {
-        return stream.at("/state/consumer_count").asLong();
-    }
-
-    static String nameOf(JsonNode stream) {
-        return stream.at("/config/name").asText();
+    private static boolean hasOrigin(StreamInfo stream) {
+        return stream.isMirror() || !stream.config().path("sources").isEmpty();
     }
 
     private static ObjectNode offset(int offset) {

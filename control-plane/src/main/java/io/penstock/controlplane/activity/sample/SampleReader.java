@@ -3,7 +3,9 @@ package io.penstock.controlplane.activity.sample;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.penstock.controlplane.activity.connection.AccountTraffic;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import io.penstock.controlplane.streams.stream.StreamRecords;
@@ -73,7 +75,7 @@ public class SampleReader {
     }
 
     /** Adds status and lag to the infos of some consumers; the order changes. */
-    public List<ConsumerSample> consumers(String accountId, List<JsonNode> infos) {
+    public List<ConsumerSample> consumers(String accountId, List<ConsumerInfo> infos) {
         SampleBounds quick = SampleBounds.QUICK;
         return reading(accountId, new SampleBounds(0, 0, infos.size(), quick.time()))
                 .consumers(infos);
@@ -87,13 +89,12 @@ public class SampleReader {
             Reading.Rows listed,
             JsonNode usage,
             Optional<Traffic> counted) {
-        List<JsonNode> living = listed.rows();
+        List<StreamInfo> living = listed.rows().stream().map(StreamInfo::new).toList();
         if (!living.isEmpty()) {
-            Predicate<JsonNode> deleted = tenancy.runAs(orgId, scope -> records.deletedIn(accountId));
+            Predicate<StreamInfo> deleted = tenancy.runAs(orgId, scope -> records.deletedIn(accountId));
             living = living.stream()
                     .filter(deleted.negate())
-                    .filter(info ->
-                            !StreamKind.storesSnapshot(info.at("/config/name").asText()))
+                    .filter(info -> !StreamKind.storesSnapshot(info.name()))
                     .toList();
         }
         long total = listed.total() - (listed.rows().size() - living.size());

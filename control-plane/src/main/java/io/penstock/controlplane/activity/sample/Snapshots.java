@@ -1,6 +1,8 @@
 package io.penstock.controlplane.activity.sample;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.platform.web.Durations;
 import io.penstock.controlplane.streams.stream.StreamKind;
@@ -86,21 +88,21 @@ public final class Snapshots {
     }
 
     private static ConsumerSummary consumer(ConsumerSample consumer, Map<String, Rates> all, Instant now) {
-        JsonNode info = consumer.info();
+        ConsumerInfo info = consumer.info();
         Rates rates = all.getOrDefault(new SeriesKey(consumer.stream(), consumer.name()).text(), Rates.UNKNOWN);
         return new ConsumerSummary(
                 consumer.stream(),
                 consumer.name(),
-                !info.at("/config/durable_name").asText("").isEmpty(),
-                ConsumerHealth.isPush(info) ? "push" : "pull",
-                info.at("/config/ack_policy").asText("none"),
-                consumer.filters().stream().limit(StreamSummary.MOST_SUBJECTS).toList(),
-                info.path("num_pending").asText("0"),
-                info.path("num_ack_pending").asLong(),
-                info.at("/config/max_ack_pending").asLong(-1),
-                info.path("num_redelivered").asLong(),
-                info.path("num_waiting").asLong(),
-                BrokerTimes.of(info.at("/delivered/last_active")).orElse(null),
+                !info.config().path("durable_name").asText("").isEmpty(),
+                info.isPush() ? "push" : "pull",
+                info.config().path("ack_policy").asText("none"),
+                info.filters().stream().limit(StreamSummary.MOST_SUBJECTS).toList(),
+                info.json().path("num_pending").asText("0"),
+                info.numAckPending(),
+                info.config().path("max_ack_pending").asLong(-1),
+                info.numRedelivered(),
+                info.numWaiting(),
+                BrokerTimes.of(info.json().at("/delivered/last_active")).orElse(null),
                 Long.toString(consumer.lagMessages()),
                 consumer.lag().map(Snapshots::seconds).orElse(null),
                 rates.messages(),
@@ -110,8 +112,7 @@ public final class Snapshots {
     }
 
     private static StreamSummary stream(StreamSample stream, List<ConsumerSummary> consumers, Rates rates) {
-        JsonNode config = stream.info().path("config");
-        JsonNode state = stream.info().path("state");
+        StreamInfo info = stream.info();
         boolean known = stream.hasState();
         boolean whole = stream.consumersComplete();
         List<Health> problems = StreamHealth.problems(stream);
@@ -123,26 +124,22 @@ public final class Snapshots {
 
         return new StreamSummary(
                 stream.name(),
-                kindOf(stream.name(), config).noun(),
-                config.path("subjects")
-                        .valueStream()
-                        .limit(StreamSummary.MOST_SUBJECTS)
-                        .map(JsonNode::asText)
-                        .toList(),
-                config.path("subjects").size(),
-                config.at("/mirror/name").textValue(),
-                config.path("sources").size(),
-                config.path("retention").asText("limits"),
-                Durations.format(config.path("max_age").asLong()),
-                config.path("max_bytes").asLong(-1),
-                config.path("max_msgs").asLong(-1),
-                config.path("num_replicas").asInt(1),
-                Views.cluster(stream.info().get("cluster")),
-                known ? state.path("messages").asText("0") : null,
-                known ? state.path("bytes").asLong() : null,
-                state.path("last_seq").asLong() == 0
+                kindOf(stream.name(), info).noun(),
+                info.subjects().stream().limit(StreamSummary.MOST_SUBJECTS).toList(),
+                info.subjects().size(),
+                info.mirror().path("name").textValue(),
+                info.config().path("sources").size(),
+                info.retention(),
+                Durations.format(info.maxAgeNanos()),
+                info.config().path("max_bytes").asLong(-1),
+                info.config().path("max_msgs").asLong(-1),
+                info.replicas(),
+                Views.cluster(info.cluster()),
+                known ? info.state().path("messages").asText("0") : null,
+                known ? info.bytes() : null,
+                info.lastSeq() == 0
                         ? null
-                        : BrokerTimes.of(state.path("last_ts")).orElse(null),
+                        : BrokerTimes.of(info.state().path("last_ts")).orElse(null),
                 known ? stream.consumerCount() : null,
                 consumers.stream()
                         .filter(one -> one.health().state() == Health.State.HELD)
@@ -160,12 +157,12 @@ public final class Snapshots {
     }
 
     /** A stream that only has the name of a bucket's stream is a plain one. */
-    private static StreamKind kindOf(String name, JsonNode config) {
+    private static StreamKind kindOf(String name, StreamInfo info) {
         StreamKind kind = StreamKind.of(name);
         String subject =
                 kind == StreamKind.KV_BUCKET ? "$KV." + kind.name(name) + ".>" : "$O." + kind.name(name) + ".M.>";
-        boolean keeps = config.path("subjects").valueStream().anyMatch(own -> subject.equals(own.asText()));
-        return keeps || (kind == StreamKind.KV_BUCKET && config.hasNonNull("mirror")) ? kind : StreamKind.STREAM;
+        boolean keeps = info.subjects().contains(subject);
+        return keeps || (kind == StreamKind.KV_BUCKET && info.isMirror()) ? kind : StreamKind.STREAM;
     }
 
     /** Null when a part is unknown. */

@@ -2,6 +2,7 @@ package io.penstock.controlplane.activity.sample;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.activity.sample.Health.State;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -20,7 +21,7 @@ final class StreamHealth {
         replicas(stream.info()).ifPresent(found::add);
         fill(stream.info()).ifPresent(found::add);
         origins(stream.status()).ifPresent(found::add);
-        if (!stream.info().path("conflicts").isEmpty()) {
+        if (!stream.info().json().path("conflicts").isEmpty()) {
             found.add(new Health(State.FAULT, "conflict", "Its name or subjects are also in another region"));
         }
         found.sort(Comparator.comparing(Health::state));
@@ -42,25 +43,20 @@ final class StreamHealth {
             String who = troubled.size() == 1 ? "A consumer needs" : Health.count(troubled.size()) + " consumers need";
             return new Health(troubled.getFirst(), "consumers", who + " a look");
         }
-        if (stream.info().hasNonNull("superseded_by")) {
+        if (stream.info().json().hasNonNull("superseded_by")) {
             return new Health(State.HELD, "superseded", "Replaced by its promoted mirror");
         }
-        return stream.info().at("/config/sealed").asBoolean()
-                ? new Health(State.HELD, "sealed", "Sealed")
-                : Health.STEADY;
+        return stream.info().isSealed() ? new Health(State.HELD, "sealed", "Sealed") : Health.STEADY;
     }
 
     /** A replica that lags counts for the majority, but is no spare. */
-    private static Optional<Health> replicas(JsonNode info) {
-        JsonNode cluster = info.path("cluster");
-        List<JsonNode> peers = cluster.path("replicas").valueStream().toList();
-        boolean led = !cluster.path("leader").asText("").isEmpty();
+    private static Optional<Health> replicas(StreamInfo info) {
+        List<JsonNode> peers = info.cluster().path("replicas").valueStream().toList();
         Health lost = new Health(State.FAULT, "no_quorum", "No quorum: writing is refused");
-        if (!led) {
-            return peers.isEmpty() && info.has("state") ? Optional.empty() : Optional.of(lost);
+        if (!info.hasLeader()) {
+            return peers.isEmpty() && info.hasState() ? Optional.empty() : Optional.of(lost);
         }
-        int serving = cluster.at("/desired/origin/replicas")
-                .asInt(info.at("/config/num_replicas").asInt(1));
+        int serving = info.cluster().at("/desired/origin/replicas").asInt(info.replicas());
         int size = Math.max(serving, peers.size() + 1);
         int majority = size / 2 + 1;
         List<JsonNode> online =
@@ -75,9 +71,9 @@ final class StreamHealth {
                 : Optional.empty();
     }
 
-    private static Optional<Health> fill(JsonNode info) {
+    private static Optional<Health> fill(StreamInfo info) {
         double percent = Math.max(percent(info, "bytes", "max_bytes"), percent(info, "messages", "max_msgs"));
-        if (!"new".equals(info.at("/config/discard").asText()) || percent < NEARLY_FULL_PERCENT) {
+        if (!info.discardsNew() || percent < NEARLY_FULL_PERCENT) {
             return Optional.empty();
         }
         return Optional.of(
@@ -89,9 +85,9 @@ final class StreamHealth {
                                 (int) percent + "% full: new messages are refused at 100%"));
     }
 
-    private static double percent(JsonNode info, String used, String limit) {
-        long most = info.path("config").path(limit).asLong();
-        return most > 0 ? 100.0 * info.path("state").path(used).asLong() / most : 0;
+    private static double percent(StreamInfo info, String used, String limit) {
+        long most = info.config().path(limit).asLong();
+        return most > 0 ? 100.0 * info.state().path(used).asLong() / most : 0;
     }
 
     private static Optional<Health> origins(JsonNode status) {

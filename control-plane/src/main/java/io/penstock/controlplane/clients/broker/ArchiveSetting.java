@@ -97,4 +97,9 @@ public enum ArchiveSetting {
             return OptionalLong.empty();
         }
     }
+
+    /** The bytes that a stream reserves. One that archives reserves nothing, whatever its {@code max_bytes}. */
+    public static long reserved(JsonNode config) {
+        return anyIn(config) ? 0 : config.path("max_bytes").asLong();
+    }
 }

@@ -3,14 +3,13 @@ package io.penstock.controlplane.clients.broker;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
-import java.util.Optional;
 
 /** Consumer settings that are fields in the API and metadata in the broker. Pure. */
 public final class ConsumerMetadata {
     public static final String DEAD_LETTER_SUBJECT = "dead_letter_subject";
 
     private static final String KEY_TOKEN = "key_token";
-    private static final String PREFIX = "penstock.";
+    static final String PREFIX = "penstock.";
     private static final List<String> FIELDS = List.of(DEAD_LETTER_SUBJECT, KEY_TOKEN);
 
     private ConsumerMetadata() {}
@@ -49,13 +48,5 @@ public final class ConsumerMetadata {
             }
         }
         return out;
-    }
-
-    /** The dead-letter subject in the broker's info on a consumer. */
-    public static Optional<String> deadLetterSubject(JsonNode info) {
-        return Optional.of(info.at("/config/metadata")
-                        .path(PREFIX + DEAD_LETTER_SUBJECT)
-                        .asText())
-                .filter(subject -> !subject.isEmpty());
     }
 }

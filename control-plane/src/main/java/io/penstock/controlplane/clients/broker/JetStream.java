@@ -63,10 +63,8 @@ public class JetStream {
     }
 
     /** The API that reaches exactly the stream that {@code info} describes. */
-    public JetStream of(JsonNode info) {
-        return StreamPlace.namesakes(info).isEmpty()
-                ? this
-                : StreamPlace.region(info).map(this::in).orElse(this);
+    public JetStream of(StreamInfo info) {
+        return info.namesakes().isEmpty() ? this : info.region().map(this::in).orElse(this);
     }
 
     public JsonNode call(String accountId, String api, JsonNode body) {
@@ -112,7 +110,7 @@ public class JetStream {
         });
     }
 
-    private static JsonNode again(Supplier<JsonNode> call) {
+    private static <T> T again(Supplier<T> call) {
         for (int attempt = 1; ; attempt++) {
             try {
                 return call.get();
@@ -148,10 +146,10 @@ public class JetStream {
     }
 
     /** The streams of the regions that answer, and the regions that do not. */
-    public record StreamList(List<JsonNode> streams, List<String> missingRegions) {}
+    public record StreamList(List<StreamInfo> streams, List<String> missingRegions) {}
 
     /** All streams; with a subject only those that keep it. 503 when one has no leader or a region is away: none is left out. */
-    public List<JsonNode> streams(String accountId, String subject) {
+    public List<StreamInfo> streams(String accountId, String subject) {
         StreamList list = list(accountId, subject, /* stale= */ false);
         if (!list.missingRegions().isEmpty()) {
             throw RegionHealth.away(
@@ -163,7 +161,8 @@ public class JetStream {
     /** @param stale whether a stream without a leader comes without its state, instead of a 503 */
     public StreamList list(String accountId, String subject, boolean stale) {
         List<JsonNode> pages = pages(accountId, "STREAM.LIST", "streams", keeping(subject), stale ? STALE : Map.of());
-        List<JsonNode> streams = new ArrayList<>(rows(pages, "streams"));
+        List<StreamInfo> streams = new ArrayList<>();
+        rows(pages, "streams").forEach(row -> streams.add(new StreamInfo(row)));
         List<String> regions = rows(pages, "missing_regions").stream()
                 .map(JsonNode::asText)
                 .distinct()
@@ -177,7 +176,7 @@ public class JetStream {
     }
 
     /** A stream that a list missed: it was being made, moved or deleted (empty then), or its nodes are gone. */
-    private Optional<JsonNode> askFor(String accountId, String name) {
+    private Optional<StreamInfo> askFor(String accountId, String name) {
         try {
             return Optional.of(again(() -> stream(accountId, name)));
         } catch (ProblemException refused) {
@@ -192,7 +191,7 @@ public class JetStream {
     }
 
     /** To be shown only: as {@link #streams}, but one without a leader comes without its state, also when no quorum is left. */
-    public List<JsonNode> streamsAsKnown(String accountId, String subject) {
+    public List<StreamInfo> streamsAsKnown(String accountId, String subject) {
         return list(accountId, subject, /* stale= */ true).streams();
     }
 
@@ -206,19 +205,20 @@ public class JetStream {
         return names.stream().map(JsonNode::asText).toList();
     }
 
-    public List<JsonNode> consumers(String accountId, String stream) {
-        return all(accountId, "CONSUMER.LIST." + stream, "consumers", JSON.createObjectNode());
+    public List<ConsumerInfo> consumers(String accountId, String stream) {
+        return all(accountId, "CONSUMER.LIST." + stream, "consumers", JSON.createObjectNode()).stream()
+                .map(ConsumerInfo::new)
+                .toList();
     }
 
-    public JsonNode stream(String accountId, String stream) {
+    public StreamInfo stream(String accountId, String stream) {
         return stream(accountId, stream, null);
     }
 
     /** What the stream's leader says; 503 without one, since nothing may be decided by what a lone replica remembers. */
-    public JsonNode stream(String accountId, String stream, JsonNode query) {
-        JsonNode info = call(accountId, "STREAM.INFO." + stream, query);
-        if (info.path("cluster").has("raft_group")
-                && info.at("/cluster/leader").asText().isEmpty()) {
+    public StreamInfo stream(String accountId, String stream, JsonNode query) {
+        StreamInfo info = new StreamInfo(call(accountId, "STREAM.INFO." + stream, query));
+        if (info.cluster().has("raft_group") && !info.hasLeader()) {
             throw ProblemException.of(
                     ErrorCode.UNAVAILABLE, "The stream has no quorum. Try again when more of its replicas are back.");
         }
@@ -226,12 +226,12 @@ public class JetStream {
     }
 
     /** To be shown only: without a quorum it is what a replica that is left knows, and names no leader. */
-    public JsonNode streamAsKnown(String accountId, String stream) {
-        return call(accountId, "STREAM.INFO." + stream, null);
+    public StreamInfo streamAsKnown(String accountId, String stream) {
+        return new StreamInfo(call(accountId, "STREAM.INFO." + stream, null));
     }
 
-    public JsonNode consumer(String accountId, String stream, String consumer) {
-        return call(accountId, "CONSUMER.INFO." + stream + "." + consumer, null);
+    public ConsumerInfo consumer(String accountId, String stream, String consumer) {
+        return new ConsumerInfo(call(accountId, "CONSUMER.INFO." + stream + "." + consumer, null));
     }
 
     /** What the call returns; empty when the broker has no such stream, consumer or message. */

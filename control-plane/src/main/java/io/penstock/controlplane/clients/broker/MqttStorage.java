@@ -24,7 +24,7 @@ public final class MqttStorage {
     }
 
     /** The info of one of the streams, if it exists. */
-    public Optional<JsonNode> info(String stream) {
+    public Optional<StreamInfo> info(String stream) {
         try {
             return JetStream.ifThere(() -> jetStream.stream(account, stream));
         } catch (ProblemException refused) {
@@ -35,18 +35,17 @@ public final class MqttStorage {
         }
     }
 
-    public List<JsonNode> infos() {
+    public List<StreamInfo> infos() {
         return MqttStreams.NAMES.stream().flatMap(name -> info(name).stream()).toList();
     }
 
     /** As {@link #infos}, with the copies that other regions made while they were cut off. */
-    public List<JsonNode> infosInAllRegions() {
-        List<JsonNode> all = new ArrayList<>();
-        for (JsonNode info : infos()) {
+    public List<StreamInfo> infosInAllRegions() {
+        List<StreamInfo> all = new ArrayList<>();
+        for (StreamInfo info : infos()) {
             all.add(info);
-            String name = info.at("/config/name").asText();
-            for (String region : StreamPlace.namesakes(info)) {
-                new MqttStorage(jetStream.in(region), account).info(name).ifPresent(all::add);
+            for (String region : info.namesakes()) {
+                new MqttStorage(jetStream.in(region), account).info(info.name()).ifPresent(all::add);
             }
         }
         return all;
@@ -56,7 +55,7 @@ public final class MqttStorage {
     public JsonNode counts() {
         JsonNode counts = askQueue("MQTT_STATUS", null);
         if (counts instanceof ObjectNode fields) {
-            info(MqttStreams.RETAINED).ifPresent(info -> fields.set("retained", info.path("state")));
+            info(MqttStreams.RETAINED).ifPresent(info -> fields.set("retained", info.state()));
         }
         return counts;
     }
@@ -71,6 +70,7 @@ public final class MqttStorage {
     /** Creates the queue if needed. A null size keeps the present one, and a default size follows the limits. */
     public JsonNode configureQueue(Long maxBytes, boolean isDefault, String discard) {
         JsonNode queue = info(MqttStreams.QUEUE)
+                .map(StreamInfo::json)
                 .orElseGet(() -> jetStream.ensure(
                         account,
                         "STREAM.CREATE." + MqttStreams.QUEUE,
@@ -88,9 +88,9 @@ public final class MqttStorage {
 
     /** Deletes the streams, and the copies that regions made while they were cut off. */
     public void delete() {
-        for (JsonNode info : infos()) {
-            String request = "STREAM.DELETE." + info.at("/config/name").asText();
-            StreamPlace.namesakes(info).forEach(region -> jetStream.in(region).delete(account, request));
+        for (StreamInfo info : infos()) {
+            String request = "STREAM.DELETE." + info.name();
+            info.namesakes().forEach(region -> jetStream.in(region).delete(account, request));
             jetStream.of(info).delete(account, request);
         }
     }

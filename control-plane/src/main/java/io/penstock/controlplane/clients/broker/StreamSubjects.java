@@ -211,9 +211,7 @@ public class StreamSubjects {
     }
 
     private Page<Subject> readWhole(Query query, String after) {
-        long count = jetStream.stream(query.account(), query.stream())
-                .at("/state/num_subjects")
-                .asLong();
+        long count = jetStream.stream(query.account(), query.stream()).numSubjects();
         if (count > MAX_LISTED_WHOLE) {
             throw ProblemException.of(
                     ErrorCode.UNAVAILABLE,
@@ -223,7 +221,8 @@ public class StreamSubjects {
         }
         ObjectNode request = JsonNodeFactory.instance.objectNode().put("subjects_filter", query.filter());
         List<Subject> subjects = jetStream.stream(query.account(), query.stream(), request)
-                .at("/state/subjects")
+                .state()
+                .path("subjects")
                 .propertyStream()
                 .filter(entry -> after == null || BYTE_ORDER.compare(entry.getKey(), after) > 0)
                 .map(entry -> new Subject(entry.getKey(), entry.getValue().asLong()))

@@ -29,15 +29,15 @@ public final class Views {
     private Views() {}
 
     /** Whether the broker made it after a call began; false without one. */
-    public static boolean madeSince(JsonNode info, Optional<Instant> began) {
-        JsonNode made = time(info.path("created"));
+    public static boolean madeSince(JsonNode created, Optional<Instant> began) {
+        JsonNode made = time(created);
         return began.isPresent()
                 && made.isTextual()
                 && !Instant.parse(made.asText()).isBefore(began.get().minus(SKEW));
     }
 
-    public static ObjectNode stream(String accountId, JsonNode info, boolean deletionProtection) {
-        ObjectNode config = streamConfig(info.path("config"));
+    public static ObjectNode stream(String accountId, StreamInfo info, boolean deletionProtection) {
+        ObjectNode config = streamConfig(info.config());
         ObjectNode out = NODES.objectNode();
         out.put("account_id", accountId);
         out.set("name", config.path("name"));
@@ -45,15 +45,15 @@ public final class Views {
         absent(out, "subjects", NODES.arrayNode());
         absent(out, "duplicate_window", TextNode.valueOf("0s"));
         absent(out, "max_age", TextNode.valueOf("0s"));
-        out.set("state", streamState(info.path("state")));
-        out.set("created_at", time(info.path("created")));
-        out.set("cluster", cluster(info.get("cluster")));
-        out.put("region", StreamPlace.region(info).orElse(null));
-        if (info.hasNonNull("conflicts")) {
-            out.set("conflicts", info.get("conflicts"));
+        out.set("state", streamState(info.state()));
+        out.set("created_at", time(info.created()));
+        out.set("cluster", cluster(info.cluster()));
+        out.put("region", info.region().orElse(null));
+        if (info.json().hasNonNull("conflicts")) {
+            out.set("conflicts", info.json().get("conflicts"));
         }
-        if (info.hasNonNull("superseded_by")) {
-            out.set("superseded_by", info.get("superseded_by"));
+        if (info.json().hasNonNull("superseded_by")) {
+            out.set("superseded_by", info.json().get("superseded_by"));
         }
         out.put("deletion_protection", deletionProtection);
         out.put("etag", etag(info, deletionProtection));
@@ -64,38 +64,38 @@ public final class Views {
         return Configs.STREAM.toApi(ArchiveSetting.asFields(MetadataFlag.hidden(config)));
     }
 
-    public static ObjectNode consumer(String accountId, JsonNode info) {
-        JsonNode config = info.path("config");
+    public static ObjectNode consumer(String accountId, ConsumerInfo info) {
+        JsonNode json = info.json();
         ObjectNode out = NODES.objectNode();
         out.put("account_id", accountId);
-        out.set("stream_name", info.path("stream_name"));
-        out.set("name", info.path("name"));
-        ObjectNode shown = consumerConfig(config);
+        out.set("stream_name", json.path("stream_name"));
+        out.set("name", json.path("name"));
+        ObjectNode shown = consumerConfig(info.config());
         shown.remove("name");
         out.setAll(shown);
         absent(out, "durable_name", NODES.nullNode());
-        out.put("type", config.hasNonNull("deliver_subject") ? "push" : "pull");
-        out.set("created_at", time(info.path("created")));
-        out.set("delivered", pair(info.path("delivered")));
-        out.set("ack_floor", pair(info.path("ack_floor")));
-        out.put("num_pending", info.path("num_pending").asText("0"));
-        out.put("num_ack_pending", info.path("num_ack_pending").asLong());
-        out.put("num_redelivered", info.path("num_redelivered").asLong());
-        out.put("num_waiting", info.path("num_waiting").asLong());
-        out.put("paused", info.path("paused").asBoolean());
+        out.put("type", info.config().hasNonNull("deliver_subject") ? "push" : "pull");
+        out.set("created_at", time(info.created()));
+        out.set("delivered", pair(json.path("delivered")));
+        out.set("ack_floor", pair(json.path("ack_floor")));
+        out.put("num_pending", json.path("num_pending").asText("0"));
+        out.put("num_ack_pending", info.numAckPending());
+        out.put("num_redelivered", info.numRedelivered());
+        out.put("num_waiting", info.numWaiting());
+        out.put("paused", info.isPaused());
         out.set(
                 "pause_remaining",
-                info.hasNonNull("pause_remaining")
+                json.hasNonNull("pause_remaining")
                         ? TextNode.valueOf(
-                                Durations.format(info.get("pause_remaining").asLong()))
+                                Durations.format(json.get("pause_remaining").asLong()))
                         : NODES.nullNode());
-        out.put("push_bound", info.path("push_bound").asBoolean());
+        out.put("push_bound", info.isPushBound());
         out.putArray("priority_groups_state")
-                .addAll(info.path("priority_groups")
+                .addAll(json.path("priority_groups")
                         .valueStream()
                         .map(StatusViews::priorityGroup)
                         .toList());
-        out.set("cluster", cluster(info.get("cluster")));
+        out.set("cluster", cluster(json.get("cluster")));
         out.put("etag", etag(info));
         return out;
     }
@@ -105,14 +105,14 @@ public final class Views {
     }
 
     /** Of a stream with our own setting. */
-    public static String etag(JsonNode info, boolean deletionProtection) {
-        String content = info.path("created").asText() + sorted(MetadataFlag.hidden(info.path("config")));
+    public static String etag(StreamInfo info, boolean deletionProtection) {
+        String content = info.created().asText() + sorted(MetadataFlag.hidden(info.config()));
         return Etags.ofContent(deletionProtection ? content + " protected" : content);
     }
 
     /** Of the configuration and the birth, not of the messages: a stream that fills has not changed. */
-    public static String etag(JsonNode info) {
-        return Etags.ofContent(info.path("created").asText() + sorted(info.path("config")));
+    public static String etag(ConsumerInfo info) {
+        return Etags.ofContent(info.created().asText() + sorted(info.config()));
     }
 
     /** Fields that differ between two configurations in the API's form. */

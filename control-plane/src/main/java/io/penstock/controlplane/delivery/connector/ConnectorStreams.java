@@ -1,6 +1,5 @@
 package io.penstock.controlplane.delivery.connector;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.connectorapi.ConnectorConsumer;
@@ -9,7 +8,7 @@ import io.penstock.connectorapi.ConnectorType;
 import io.penstock.connectorapi.Definition;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.JetStream;
-import io.penstock.controlplane.clients.broker.StreamPlace;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.streams.stream.StreamAccess;
@@ -43,17 +42,15 @@ class ConnectorStreams {
         StreamAccess.Found stream = JetStream.ifThere(() -> streams.find(account, definition.stream()))
                 .orElseThrow(() -> Fields.invalid("stream", "the account has no stream " + definition.stream()));
         if (definition.type().inbound()) {
-            JsonNode config = stream.info().path("config");
-            Fields.check(!config.hasNonNull("mirror"), "stream", "a mirror takes no published messages");
+            Fields.check(!stream.info().isMirror(), "stream", "a mirror takes no published messages");
             for (String setting : List.of("sealed", "no_ack", "allow_msg_counter")) {
                 Fields.check(
-                        !config.path(setting).asBoolean(),
+                        !stream.info().config().path(setting).asBoolean(),
                         "stream",
                         "a connector cannot write to a stream with " + setting);
             }
             Fields.check(
-                    definition.kafka() == null
-                            || !config.path("storage").asText().equals("memory"),
+                    definition.kafka() == null || !stream.info().inMemory(),
                     "stream",
                     "kafka_in needs a stream with file storage");
             String subjects = definition.subjectPrefix() + (definition.kafka() == null ? ".>" : ".*");
@@ -84,15 +81,15 @@ class ConnectorStreams {
                     "dead_letter_subject",
                     "no stream stores " + deadLetters + "; create one first");
         }
-        return regions.home(StreamPlace.region(stream.info()).orElse(null)).name();
+        return regions.home(stream.info().region().orElse(null)).name();
     }
 
     /** A new or updated consumer inherits its stream's inactive threshold, so a pause would delete its position. */
     void requireLastingConsumers(String account, Definition definition) {
         if (!definition.type().inbound()) {
-            JsonNode info = streams.find(account, definition.stream()).info();
+            StreamInfo info = streams.find(account, definition.stream()).info();
             Fields.check(
-                    info.at("/config/consumer_limits/inactive_threshold").asLong() == 0,
+                    info.config().at("/consumer_limits/inactive_threshold").asLong() == 0,
                     "stream",
                     "its consumer_limits.inactive_threshold would delete the connector's position during a pause;"
                             + " remove that limit from the stream");
@@ -102,7 +99,7 @@ class ConnectorStreams {
     private void checkOutbound(StreamAccess.Found stream, Definition definition, List<String> knownFilters) {
         Fields.check(
                 definition.start() == Definition.Start.ALL
-                        || !stream.info().at("/config/retention").asText().equals("workqueue"),
+                        || !stream.info().retention().equals("workqueue"),
                 "start",
                 "a work queue is always read from its oldest message; use all");
         for (String filter : definition.filterSubjects()) {
@@ -114,12 +111,9 @@ class ConnectorStreams {
     }
 
     private boolean canMatch(StreamAccess.Found stream, String filter) {
-        JsonNode config = stream.info().path("config");
         if (Stream.of("mirror", "sources", "subject_transform")
-                        .anyMatch(name -> !config.path(name).isEmpty())
-                || config.path("subjects")
-                        .valueStream()
-                        .anyMatch(own -> SubjectPatterns.overlap(filter, own.asText()))) {
+                        .anyMatch(name -> !stream.info().config().path(name).isEmpty())
+                || stream.info().subjects().stream().anyMatch(own -> SubjectPatterns.overlap(filter, own))) {
             return true;
         }
         // The stream may hold messages of subjects that it had earlier. The offset leaves only their count in the
@@ -129,6 +123,7 @@ class ConnectorStreams {
                 .put("subjects_filter", filter)
                 .put("offset", Integer.MAX_VALUE);
         return jetStream.stream(stream.account(), stream.name(), request)
+                        .json()
                         .path("total")
                         .asLong()
                 > 0;
@@ -149,9 +144,8 @@ class ConnectorStreams {
             return;
         }
         String stream = definition.stream();
-        JsonNode info = streams.find(account, stream).info();
-        if (definition.start() == Definition.Start.ALL
-                && info.at("/config/retention").asText().equals("interest")) {
+        StreamInfo info = streams.find(account, stream).info();
+        if (definition.start() == Definition.Start.ALL && info.retention().equals("interest")) {
             put(account, stream, ConnectorConsumer.config(id + TEMPORARY, definition), "", /* dryRun= */ false);
         }
         delete(account, id, stream);
@@ -170,12 +164,12 @@ class ConnectorStreams {
         }
         JetStream.ifThere(() -> jetStream.consumer(account, definition.stream(), ConnectorNames.consumer(id)))
                 .ifPresent(info -> {
-                    ObjectNode unfiltered = info.path("config")
+                    ObjectNode unfiltered = info.config()
                             .<ObjectNode>deepCopy()
                             .remove(List.of("filter_subject", "filter_subjects", "inactive_threshold"));
                     ObjectNode config = ConfigCodec.merge(
                             unfiltered, ConnectorConsumer.config(id, definition).retain("filter_subjects", "metadata"));
-                    if (!config.equals(info.path("config"))) {
+                    if (!config.equals(info.config())) {
                         put(account, definition.stream(), config, "update", dryRun);
                     }
                 });

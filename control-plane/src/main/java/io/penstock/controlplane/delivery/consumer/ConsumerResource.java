@@ -2,6 +2,7 @@ package io.penstock.controlplane.delivery.consumer;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.StatusViews;
 import io.penstock.controlplane.clients.broker.Statuses;
@@ -103,7 +104,7 @@ public class ConsumerResource {
             @QueryParam("include_status") boolean includeStatus,
             @Context UriInfo uri) {
         access.require(account, stream);
-        List<JsonNode> infos = jetStream.consumers(account, stream);
+        List<ConsumerInfo> infos = jetStream.consumers(account, stream);
         Paging.Page<ObjectNode> page = Listing.page(
                 paging,
                 uri,
@@ -142,7 +143,7 @@ public class ConsumerResource {
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
             @QueryParam("include_status") boolean includeStatus) {
-        JsonNode info = consumers.find(account, stream, consumer);
+        ConsumerInfo info = consumers.find(account, stream, consumer);
         ObjectNode shown = Views.consumer(account, info);
         if (includeStatus) {
             diagnoses.addTo(account, List.of(shown), List.of(info));
@@ -200,7 +201,7 @@ public class ConsumerResource {
             @HeaderParam("If-Match") String ifMatch,
             @Doc(schema = "ConsumerPatch") Body<ObjectNode> body) {
         ObjectNode patch = Consumers.fields(body.object());
-        JsonNode current = consumers.find(account, stream, consumer);
+        ConsumerInfo current = consumers.find(account, stream, consumer);
         Etags.require(ifMatch, Views.etag(current));
         return commands.of(() -> consumers.update(account, current, patch))
                 .plan(() -> consumers.tryUpdate(account, current, patch))
@@ -217,7 +218,7 @@ public class ConsumerResource {
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
             @HeaderParam("If-Match") String ifMatch) {
-        JsonNode current = consumers.find(account, stream, consumer);
+        ConsumerInfo current = consumers.find(account, stream, consumer);
         Etags.require(ifMatch, Views.etag(current));
         return commands.action(() -> consumers.delete(account, stream, consumer, current))
                 .plan(() -> consumers.tryDelete(account, current))
@@ -294,12 +295,12 @@ public class ConsumerResource {
 
     private RestResponse<ObjectNode> act(
             String account, String stream, String consumer, Body<?> body, Consumers.Action action) {
-        JsonNode current = consumers.find(account, stream, consumer);
+        ConsumerInfo current = consumers.find(account, stream, consumer);
         return commands.of(() -> consumers.act(account, stream, consumer, action))
                 .plan(() -> {
                     consumers.tryAction(account, current, action);
-                    return DryRun.action(
-                            Map.of("messages", current.path("num_pending").asText("0")));
+                    return DryRun.action(Map.of(
+                            "messages", current.json().path("num_pending").asText("0")));
                 })
                 .once(body)
                 .ok();

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.Configs;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.ConsumerMetadata;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.Views;
@@ -54,7 +55,7 @@ public class Consumers {
     }
 
     /** The broker's info on a consumer of a living stream. */
-    public JsonNode find(String account, String stream, String consumer) {
+    public ConsumerInfo find(String account, String stream, String consumer) {
         access.require(account, stream);
         return jetStream.consumer(account, stream, StreamAccess.checked(consumer));
     }
@@ -93,7 +94,7 @@ public class Consumers {
     /** `earlier` is when a run of the same call began that may have made it. */
     ObjectNode create(String account, String stream, ObjectNode config, Optional<Instant> earlier) {
         requireFree(account, stream, config.path("name").asText(), earlier);
-        JsonNode info = change(account, stream, config, "create", Map.of("config", Views.consumerConfig(config)));
+        ConsumerInfo info = change(account, stream, config, "create", Map.of("config", Views.consumerConfig(config)));
         return Views.consumer(account, info);
     }
 
@@ -105,22 +106,22 @@ public class Consumers {
         info.set("name", config.path("name"));
         info.set("config", check(account, stream, config, "create"));
         info.put("created", clock.instant().toString());
-        return dryRun(account, info, NODES.objectNode(), config);
+        return dryRun(account, new ConsumerInfo(info), NODES.objectNode(), config);
     }
 
     /** The broker heeds `pause_until` in its own call only, so a change of it takes two. */
-    public ObjectNode update(String account, JsonNode current, ObjectNode patch) {
-        String stream = current.path("stream_name").asText();
-        String name = current.path("name").asText();
+    public ObjectNode update(String account, ConsumerInfo current, ObjectNode patch) {
+        String stream = current.stream();
+        String name = current.name();
         ObjectNode rest = patch.deepCopy();
         JsonNode until = rest.remove("pause_until");
-        JsonNode info = current;
+        ConsumerInfo info = current;
         if (!rest.isEmpty()) {
             ObjectNode config = merged(current, rest);
-            Map<String, ?> details = Map.of("changes", changes(current.path("config"), config));
+            Map<String, ?> details = Map.of("changes", changes(current.config(), config));
             info = change(account, stream, config, "update", details);
         }
-        if (until == null || until.equals(current.at("/config/pause_until"))) {
+        if (until == null || until.equals(current.config().path("pause_until"))) {
             return Views.consumer(account, info);
         }
         return act(account, stream, name, new Action.Pause(until.isNull() ? null : Instant.parse(until.asText())));
@@ -172,28 +173,28 @@ public class Consumers {
         return Views.consumer(account, jetStream.consumer(account, stream, consumer));
     }
 
-    public ObjectNode tryUpdate(String account, JsonNode current, ObjectNode patch) {
-        ObjectNode config = check(account, current.path("stream_name").asText(), merged(current, patch), "update");
+    public ObjectNode tryUpdate(String account, ConsumerInfo current, ObjectNode patch) {
+        ObjectNode config = check(account, current.stream(), merged(current, patch), "update");
         if (patch.hasNonNull("pause_until")) {
             config.set("pause_until", patch.get("pause_until"));
         } else if (patch.has("pause_until")) {
             config.remove("pause_until");
         }
-        ObjectNode info = current.deepCopy();
-        info.set("config", config);
-        return dryRun(account, info, current.path("config"), config)
-                .set("impact", removals.ofConsumerUpdate(account, current, config));
+        ConsumerInfo next =
+                new ConsumerInfo(current.json().<ObjectNode>deepCopy().set("config", config));
+        return dryRun(account, next, current.config(), config)
+                .set("impact", removals.ofConsumerUpdate(account, current, next));
     }
 
-    ObjectNode tryDelete(String account, JsonNode current) {
+    ObjectNode tryDelete(String account, ConsumerInfo current) {
         ObjectNode out = NODES.objectNode();
         out.set("affected", affected(current));
         return out.set("impact", removals.ofConsumerDeletion(account, current));
     }
 
     /** Refuses, for a dry run, an action that the broker would refuse. */
-    void tryAction(String account, JsonNode current, Action action) {
-        JsonNode config = current.path("config");
+    void tryAction(String account, ConsumerInfo current, Action action) {
+        JsonNode config = current.config();
         if (action instanceof Action.Unpin(String group)
                 && config.path("priority_groups")
                         .valueStream()
@@ -211,9 +212,9 @@ public class Consumers {
         }
     }
 
-    private boolean mayStartAt(String account, JsonNode consumer, BigInteger seq) {
-        JsonNode config = consumer.path("config");
-        String stream = consumer.path("stream_name").asText();
+    private boolean mayStartAt(String account, ConsumerInfo consumer, BigInteger seq) {
+        JsonNode config = consumer.config();
+        String stream = consumer.stream();
         return seq.signum() == 0
                 || switch (config.path("deliver_policy").asText("all")) {
                     case "all" -> true;
@@ -230,11 +231,10 @@ public class Consumers {
         return jetStream
                 .message(account, stream, NODES.objectNode().set("start_time", time))
                 .map(message -> message.path("seq").asLong())
-                .orElseGet(() ->
-                        jetStream.stream(account, stream).at("/state/last_seq").asLong() + 1);
+                .orElseGet(() -> jetStream.stream(account, stream).lastSeq() + 1);
     }
 
-    void delete(String account, String stream, String consumer, JsonNode current) {
+    void delete(String account, String stream, String consumer, ConsumerInfo current) {
         audit.around(
                 account,
                 "consumer.deleted",
@@ -243,11 +243,11 @@ public class Consumers {
                 () -> jetStream.delete(account, "CONSUMER.DELETE." + stream + "." + consumer));
     }
 
-    static ObjectNode affected(JsonNode info) {
+    static ObjectNode affected(ConsumerInfo info) {
         ObjectNode out = NODES.objectNode();
-        out.put("num_pending", info.path("num_pending").asText("0"));
-        out.put("num_ack_pending", info.path("num_ack_pending").asLong());
-        out.put("num_waiting", info.path("num_waiting").asLong());
+        out.put("num_pending", info.json().path("num_pending").asText("0"));
+        out.put("num_ack_pending", info.numAckPending());
+        out.put("num_waiting", info.numWaiting());
         return out;
     }
 
@@ -264,20 +264,21 @@ public class Consumers {
         return body.put("action", action);
     }
 
-    private JsonNode change(String account, String stream, ObjectNode config, String action, Map<String, ?> details) {
+    private ConsumerInfo change(
+            String account, String stream, ObjectNode config, String action, Map<String, ?> details) {
         String name = config.path("name").asText();
         ObjectNode body = request(stream, config, action);
-        return audit.around(
+        return new ConsumerInfo(audit.around(
                 account,
                 "consumer." + action + "d",
                 path(account, stream, name),
                 details,
-                () -> jetStream.ensure(account, "CONSUMER.CREATE." + stream + "." + name, body));
+                () -> jetStream.ensure(account, "CONSUMER.CREATE." + stream + "." + name, body)));
     }
 
     private void requireFree(String account, String stream, String name, Optional<Instant> earlier) {
         try {
-            if (Views.madeSince(jetStream.consumer(account, stream, name), earlier)) {
+            if (Views.madeSince(jetStream.consumer(account, stream, name).created(), earlier)) {
                 return;
             }
         } catch (ProblemException absent) {
@@ -290,8 +291,8 @@ public class Consumers {
                 .param("err_code", 10148);
     }
 
-    private static ObjectNode merged(JsonNode current, ObjectNode patch) {
-        JsonNode config = current.path("config");
+    private static ObjectNode merged(ConsumerInfo current, ObjectNode patch) {
+        JsonNode config = current.config();
         for (String field : FIXED) {
             if (patch.has(field) && !ConfigCodec.same(patch.get(field), config.get(field))) {
                 throw ProblemException.invalidField(
@@ -299,7 +300,7 @@ public class Consumers {
             }
         }
         ObjectNode out = ConsumerMetadata.asMetadata(ConfigCodec.merge(ConsumerMetadata.asFields(config), patch));
-        out.set("name", current.path("name"));
+        out.set("name", current.json().path("name"));
         replaceFilter(out, patch);
         return out;
     }
@@ -320,7 +321,7 @@ public class Consumers {
         }
     }
 
-    private static ObjectNode dryRun(String account, JsonNode info, JsonNode before, ObjectNode after) {
+    private static ObjectNode dryRun(String account, ConsumerInfo info, JsonNode before, ObjectNode after) {
         ObjectNode out = NODES.objectNode();
         out.put("valid", true);
         out.set("consumer", Views.consumer(account, info));

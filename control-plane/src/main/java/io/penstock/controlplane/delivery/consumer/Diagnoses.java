@@ -1,12 +1,12 @@
 package io.penstock.controlplane.delivery.consumer;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.activity.sample.ConsumerHealth;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.SampleReader;
 import io.penstock.controlplane.activity.sample.Snapshots;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.StatusViews;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
@@ -28,12 +28,11 @@ class Diagnoses {
     }
 
     /** The rows are of one stream, and {@code infos} has the broker's info of each. */
-    void addTo(String account, List<ObjectNode> rows, List<JsonNode> infos) {
+    void addTo(String account, List<ObjectNode> rows, List<ConsumerInfo> infos) {
         Map<String, ObjectNode> byName =
                 rows.stream().collect(Collectors.toMap(row -> row.path("name").asText(), row -> row, (one, _) -> one));
-        List<JsonNode> shown = infos.stream()
-                .filter(info -> byName.containsKey(info.path("name").asText()))
-                .toList();
+        List<ConsumerInfo> shown =
+                infos.stream().filter(info -> byName.containsKey(info.name())).toList();
         for (ConsumerSample consumer : reader.consumers(account, shown)) {
             ObjectNode row = byName.get(consumer.name());
             row.set("status", consumer.status().isMissingNode() ? null : StatusViews.consumer(consumer.status()));

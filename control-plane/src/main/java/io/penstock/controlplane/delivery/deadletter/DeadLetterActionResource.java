@@ -2,6 +2,7 @@ package io.penstock.controlplane.delivery.deadletter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.delivery.consumer.Consumers;
 import io.penstock.controlplane.platform.api.Doc;
@@ -106,7 +107,7 @@ public class DeadLetterActionResource {
             @PathParam("consumer") String consumer,
             Body<DeadLetterSetup> body) {
         DeadLetterSetup form = body.read();
-        JsonNode info = consumers.find(account, stream, consumer);
+        ConsumerInfo info = consumers.find(account, stream, consumer);
         return commands.of(() -> setups.run(account, info, form, false))
                 .plan(() -> setups.run(account, info, form, true))
                 .once(body)
@@ -132,7 +133,7 @@ public class DeadLetterActionResource {
             @PathParam("consumer") String consumer,
             Body<RedriveRequest> body) {
         RedriveRequest form = body.read();
-        JsonNode info = consumers.find(account, stream, consumer);
+        ConsumerInfo info = consumers.find(account, stream, consumer);
         ObjectNode request = redrives.request(account, form);
         return commands.of(() -> redrives.start(account, info, request))
                 .plan(() -> redrives.count(account, info, request))
@@ -158,7 +159,7 @@ public class DeadLetterActionResource {
             @PathParam("consumer") String consumer,
             Body<Void> body) {
         body.requireEmpty();
-        JsonNode info = consumers.find(account, stream, consumer);
+        ConsumerInfo info = consumers.find(account, stream, consumer);
         return commands.of(() -> redrives.cancel(account, info))
                 .plan(() -> redrives.tryCancel(account, info))
                 .once(body)

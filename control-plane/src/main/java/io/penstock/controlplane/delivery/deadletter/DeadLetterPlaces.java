@@ -1,9 +1,8 @@
 package io.penstock.controlplane.delivery.deadletter;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.clients.broker.ConsumerMetadata;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.Parallel;
 import io.penstock.controlplane.clients.broker.Statuses;
@@ -83,11 +82,11 @@ public class DeadLetterPlaces {
                 .filter(one -> filter.stream() == null || filter.stream().equals(one.name()))
                 .toList();
         List<String> used = withDeadLetters(account, origins).stream()
-                .flatMap(info -> ConsumerMetadata.deadLetterSubject(info).stream())
+                .flatMap(info -> info.deadLetterSubject().stream())
                 .distinct()
                 .toList();
         return streams.stream()
-                .flatMap(stream -> stream.info().at("/config/metadata").has(MARK)
+                .flatMap(stream -> stream.info().metadata().has(MARK)
                         ? Stream.of(new Place(stream, ">"))
                         : used.stream()
                                 .filter(stream::takes)
@@ -120,14 +119,14 @@ public class DeadLetterPlaces {
         String[] after = (window.after() == null ? "" : window.after()).split(" ", 2);
         List<StreamAccess.Found> streams = access.list(account, null, StreamKind.STREAM, false);
         List<StreamAccess.Found> ahead = streams.stream()
-                .filter(DeadLetterPlaces::hasConsumers)
+                .filter(stream -> stream.info().consumerCount() > 0)
                 .filter(stream -> stream.name().compareTo(after[0]) >= (after.length == 2 ? 0 : 1))
                 .toList();
         List<StreamAccess.Found> visited = ahead.subList(0, Math.min(ahead.size(), MAX_STREAMS_VISITED));
-        List<JsonNode> found = withDeadLetters(account, visited).stream()
-                .filter(info -> !streamOf(info).equals(after[0]) || nameOf(info).compareTo(after[1]) > 0)
+        List<ConsumerInfo> found = withDeadLetters(account, visited).stream()
+                .filter(info -> !info.stream().equals(after[0]) || info.name().compareTo(after[1]) > 0)
                 .toList();
-        List<JsonNode> shown = found.subList(0, Math.min(found.size(), window.size()));
+        List<ConsumerInfo> shown = found.subList(0, Math.min(found.size(), window.size()));
         List<ObjectNode> rows = Parallel.all(shown, info -> row(account, info, streams));
         Statuses.addTo(
                 rows,
@@ -136,14 +135,15 @@ public class DeadLetterPlaces {
                         row.path("stream").asText(),
                         row.path("consumer").asText()));
         if (shown.size() < found.size()) {
-            return new StreamSubjects.Page<>(rows, streamOf(shown.getLast()) + " " + nameOf(shown.getLast()));
+            return new StreamSubjects.Page<>(
+                    rows, shown.getLast().stream() + " " + shown.getLast().name());
         }
         return new StreamSubjects.Page<>(
                 rows, visited.size() < ahead.size() ? visited.getLast().name() : null);
     }
 
-    private ObjectNode row(String account, JsonNode info, List<StreamAccess.Found> streams) {
-        String subject = ConsumerMetadata.deadLetterSubject(info).orElseThrow();
+    private ObjectNode row(String account, ConsumerInfo info, List<StreamAccess.Found> streams) {
+        String subject = info.deadLetterSubject().orElseThrow();
         Optional<StreamAccess.Found> holder =
                 streams.stream().filter(stream -> stream.takes(subject)).findFirst();
         OptionalLong stored = holder.isEmpty() || transforms(holder.get())
@@ -153,25 +153,26 @@ public class DeadLetterPlaces {
                         StreamSubjects.Subject::messages);
         return JsonNodeFactory.instance
                 .objectNode()
-                .put("stream", streamOf(info))
-                .put("consumer", nameOf(info))
+                .put("stream", info.stream())
+                .put("consumer", info.name())
                 .put("subject", subject)
                 .put("dead_letter_stream", holder.map(StreamAccess.Found::name).orElse(null))
                 .put("messages", stored.isPresent() ? Long.toString(stored.getAsLong()) : null)
-                .put("max_deliver", info.at("/config/max_deliver").asLong(-1));
+                .put("max_deliver", info.config().path("max_deliver").asLong(-1));
     }
 
     /** In the order of the streams, and by name within one. */
-    private List<JsonNode> withDeadLetters(String account, List<StreamAccess.Found> streams) {
+    private List<ConsumerInfo> withDeadLetters(String account, List<StreamAccess.Found> streams) {
         return Parallel.all(
-                        streams.stream().filter(DeadLetterPlaces::hasConsumers).toList(),
+                        streams.stream()
+                                .filter(stream -> stream.info().consumerCount() > 0)
+                                .toList(),
                         stream ->
                                 JetStream.ifThere(() -> jetStream.consumers(account, stream.name()))
                                         .orElse(List.of())
                                         .stream()
-                                        .filter(info -> ConsumerMetadata.deadLetterSubject(info)
-                                                .isPresent())
-                                        .sorted(Comparator.comparing(DeadLetterPlaces::nameOf))
+                                        .filter(info -> info.deadLetterSubject().isPresent())
+                                        .sorted(Comparator.comparing(ConsumerInfo::name))
                                         .toList())
                 .stream()
                 .flatMap(List::stream)
@@ -181,7 +182,7 @@ public class DeadLetterPlaces {
     private Optional<String> subjectOf(String account, DeadLetterFilter filter) {
         return filter.isOfOneConsumer()
                 ? JetStream.ifThere(() -> jetStream.consumer(account, filter.stream(), filter.consumer()))
-                        .flatMap(ConsumerMetadata::deadLetterSubject)
+                        .flatMap(ConsumerInfo::deadLetterSubject)
                         .filter(SubjectPatterns::isPattern)
                 : Optional.empty();
     }
@@ -192,18 +193,6 @@ public class DeadLetterPlaces {
 
     /** Such a stream stores dead letters under another subject than the consumer's. */
     private static boolean transforms(StreamAccess.Found stream) {
-        return stream.info().path("config").hasNonNull("subject_transform");
-    }
-
-    private static boolean hasConsumers(StreamAccess.Found stream) {
-        return stream.info().at("/state/consumer_count").asLong() > 0;
-    }
-
-    private static String streamOf(JsonNode consumer) {
-        return consumer.path("stream_name").asText();
-    }
-
-    private static String nameOf(JsonNode consumer) {
-        return consumer.path("name").asText();
+        return stream.info().config().hasNonNull("subject_transform");
     }
 }

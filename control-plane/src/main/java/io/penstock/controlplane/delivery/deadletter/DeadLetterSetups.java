@@ -3,9 +3,10 @@ package io.penstock.controlplane.delivery.deadletter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.ConsumerMetadata;
 import io.penstock.controlplane.clients.broker.JetStream;
-import io.penstock.controlplane.clients.broker.StreamPlace;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.delivery.consumer.Consumers;
 import io.penstock.controlplane.platform.tenancy.Permission;
@@ -55,19 +56,16 @@ class DeadLetterSetups {
     private record Target(String stream, boolean created) {}
 
     DeadLetterActionResource.DeadLetterSetupResult run(
-            String account, JsonNode consumer, DeadLetterActionResource.DeadLetterSetup form, boolean dryRun) {
-        String origin = consumer.path("stream_name").asText();
+            String account, ConsumerInfo consumer, DeadLetterActionResource.DeadLetterSetup form, boolean dryRun) {
+        String origin = consumer.stream();
         DeadLetterDefaults defaults = defaults(account, origin);
         String subject = Optional.ofNullable(form.subject())
-                .or(() -> ConsumerMetadata.deadLetterSubject(consumer))
-                .orElseGet(() ->
-                        defaults.prefix() + origin + "." + consumer.path("name").asText());
+                .or(consumer::deadLetterSubject)
+                .orElseGet(() -> defaults.prefix() + origin + "." + consumer.name());
         Publishing.requireLiteral("subject", subject);
         ObjectNode patch = NODES.objectNode()
                 .put(ConsumerMetadata.DEAD_LETTER_SUBJECT, subject)
-                .put(
-                        "max_deliver",
-                        form.maxDeliver() == null ? deliveries(consumer.path("config")) : form.maxDeliver());
+                .put("max_deliver", form.maxDeliver() == null ? deliveries(consumer.config()) : form.maxDeliver());
         // The broker checks the consumer first, so that a refusal leaves no stream behind.
         JsonNode planned = consumers.tryUpdate(account, consumer, patch).path("consumer");
         Target target = target(account, origin, defaults, subject, form, dryRun);
@@ -103,7 +101,7 @@ class DeadLetterSetups {
     }
 
     private Optional<String> regionOf(String account, String stream) {
-        return JetStream.ifThere(() -> jetStream.streamAsKnown(account, stream)).flatMap(StreamPlace::region);
+        return JetStream.ifThere(() -> jetStream.streamAsKnown(account, stream)).flatMap(StreamInfo::region);
     }
 
     private static long deliveries(JsonNode config) {
@@ -147,8 +145,7 @@ class DeadLetterSetups {
                     Optional.empty());
             return new Target(name, true);
         }
-        if (form.deadLetterStream() == null
-                && !there.get().info().at("/config/metadata").has(DeadLetterPlaces.MARK)) {
+        if (form.deadLetterStream() == null && !there.get().info().metadata().has(DeadLetterPlaces.MARK)) {
             throw invalid("the stream " + name
                     + " was made for something else; name it to use it all the same, or name another");
         }
@@ -173,8 +170,7 @@ class DeadLetterSetups {
         if (defaults.region() != null) {
             config.putObject("placement").put("cluster", defaults.region());
         }
-        int replicas =
-                jetStream.stream(account, origin).at("/config/num_replicas").asInt();
+        int replicas = jetStream.stream(account, origin).replicas();
         return replicas > 1 ? config.put("num_replicas", replicas) : config;
     }
 

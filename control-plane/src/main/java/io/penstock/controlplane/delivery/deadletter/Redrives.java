@@ -3,6 +3,7 @@ package io.penstock.controlplane.delivery.deadletter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.StatusViews;
 import io.penstock.controlplane.clients.broker.Statuses;
@@ -55,7 +56,7 @@ class Redrives {
         return request;
     }
 
-    DryRun count(String account, JsonNode consumer, ObjectNode request) {
+    DryRun count(String account, ConsumerInfo consumer, ObjectNode request) {
         JsonNode found = send(account, consumer, request.deepCopy().put("dry_run", true));
         // The broker's own dry run only counts, also while a redrive runs.
         if ("running".equals(status(account, consumer).at("/redrive/state").asText())) {
@@ -79,12 +80,12 @@ class Redrives {
                 warnings.toArray(String[]::new));
     }
 
-    ObjectNode start(String account, JsonNode consumer, ObjectNode request) {
+    ObjectNode start(String account, ConsumerInfo consumer, ObjectNode request) {
         return StatusViews.redrive(
                 audited(account, consumer, "dead_letters.redriven", request).path("redrive"));
     }
 
-    ObjectNode cancel(String account, JsonNode consumer) {
+    ObjectNode cancel(String account, ConsumerInfo consumer) {
         audited(
                 account,
                 consumer,
@@ -93,33 +94,23 @@ class Redrives {
         return status(account, consumer);
     }
 
-    DryRun tryCancel(String account, JsonNode consumer) {
+    DryRun tryCancel(String account, ConsumerInfo consumer) {
         if (!status(account, consumer).hasNonNull("redrive")) {
             throw PublishChecks.refusal("the consumer has no redrive to cancel");
         }
         return DryRun.action(Map.of());
     }
 
-    private ObjectNode status(String account, JsonNode consumer) {
-        return statuses.consumer(
-                account,
-                consumer.path("stream_name").asText(),
-                consumer.path("name").asText());
+    private ObjectNode status(String account, ConsumerInfo consumer) {
+        return statuses.consumer(account, consumer.stream(), consumer.name());
     }
 
-    private JsonNode audited(String account, JsonNode consumer, String action, ObjectNode request) {
-        String path = Consumers.path(
-                account,
-                consumer.path("stream_name").asText(),
-                consumer.path("name").asText());
+    private JsonNode audited(String account, ConsumerInfo consumer, String action, ObjectNode request) {
+        String path = Consumers.path(account, consumer.stream(), consumer.name());
         return audit.around(account, action, path, Map.of("request", request), () -> send(account, consumer, request));
     }
 
-    private JsonNode send(String account, JsonNode consumer, ObjectNode request) {
-        return jetStream.call(
-                account,
-                "CONSUMER.REDRIVE." + consumer.path("stream_name").asText() + "."
-                        + consumer.path("name").asText(),
-                request);
+    private JsonNode send(String account, ConsumerInfo consumer, ObjectNode request) {
+        return jetStream.call(account, "CONSUMER.REDRIVE." + consumer.stream() + "." + consumer.name(), request);
     }
 }

@@ -3,6 +3,7 @@ package io.penstock.controlplane.monitoring.advisor;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.broker.Views;
 
 /** Identifies the configuration that a finding was made for. */
@@ -20,6 +21,6 @@ final class Basis {
                     .removeIf(entry -> entry.getKey().startsWith("_nats."));
             compared.set("config", copy);
         }
-        return Views.etag(compared, false);
+        return Views.etag(new StreamInfo(compared), false);
     }
 }

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.StreamSample;
-import io.penstock.controlplane.clients.broker.ConsumerMetadata;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.monitoring.advisor.Finding.Evidence;
 import io.penstock.controlplane.monitoring.advisor.Finding.Severity;
 import io.penstock.controlplane.platform.web.Durations;
@@ -43,13 +43,8 @@ final class ConsumerRules {
         this.thresholds = thresholds;
         this.stream = stream;
         this.consumer = consumer;
-        this.config = consumer.info().path("config");
+        this.config = consumer.info().config();
         this.target = Target.ofConsumer(stream.name(), consumer.name());
-    }
-
-    /** Ordered and ephemeral consumers, such as the watchers of buckets, have no durable name. */
-    static boolean isDurable(ConsumerSample consumer) {
-        return consumer.info().path("config").hasNonNull("durable_name");
     }
 
     void check(Trends trends, Verdicts verdicts) {
@@ -62,7 +57,7 @@ final class ConsumerRules {
 
     private void retries(Trends trends, Verdicts verdicts) {
         JsonNode status = consumer.status();
-        Object waits = List.of(consumer.info().path("created"), config.path("ack_wait"), config.path("backoff"));
+        Object waits = List.of(consumer.info().created(), config.path("ack_wait"), config.path("backoff"));
         Object limits = List.of(waits, maxDeliver(), hasDeadLetters(), config.path("pause_until"));
         Trends.Counter late = new Trends.Counter("timeouts", target, waits);
         Trends.Counter again = new Trends.Counter("redeliveries", target, limits);
@@ -162,16 +157,14 @@ final class ConsumerRules {
                 List.of(
                         Evidence.count("Redeliveries in " + Figures.span(thresholds.window()), redeliveries),
                         Evidence.count("Acks meanwhile", acks),
-                        Evidence.count(
-                                "Messages being retried",
-                                consumer.info().path("num_redelivered").asLong())),
+                        Evidence.count("Messages being retried", consumer.info().numRedelivered())),
                 "Workers should nak with a delay what may work later, and terminate what never will.",
                 fixes);
     }
 
     /** Not offered where waiting messages would expire during the pause. */
     private Optional<Fix> pause() {
-        Duration maxAge = Duration.ofNanos(stream.info().at("/config/max_age").asLong());
+        Duration maxAge = Duration.ofNanos(stream.info().maxAgeNanos());
         if (maxAge.isPositive() && maxAge.compareTo(PAUSE.plus(consumer.lag().orElse(Duration.ZERO))) <= 0) {
             return Optional.empty();
         }
@@ -189,9 +182,8 @@ final class ConsumerRules {
         if (!canHaveDeadLetters()) {
             return Optional.empty();
         }
-        Evidence retried = Evidence.count(
-                "Messages being retried",
-                consumer.info().path("num_redelivered").asLong());
+        Evidence retried =
+                Evidence.count("Messages being retried", consumer.info().numRedelivered());
         if (maxDeliver() <= 0) {
             return finding(
                     FindingKind.NO_MAX_DELIVER,
@@ -200,9 +192,7 @@ final class ConsumerRules {
                     "There is no max_deliver. A message that always fails keeps its place in the ack window.",
                     List.of(
                             retried,
-                            Evidence.count(
-                                    "Unacknowledged",
-                                    consumer.info().path("num_ack_pending").asLong())),
+                            Evidence.count("Unacknowledged", consumer.info().numAckPending())),
                     "Dismiss this if no message may ever be skipped.",
                     List.of(deadLetters(usualDeliveries())));
         }
@@ -242,21 +232,21 @@ final class ConsumerRules {
     }
 
     private Optional<Finding> abandoned() {
-        JsonNode info = consumer.info();
-        long held =
-                info.path("num_pending").asLong() + info.path("num_ack_pending").asLong();
-        if (!"interest".equals(stream.info().at("/config/retention").asText())
+        ConsumerInfo info = consumer.info();
+        long held = info.unprocessed();
+        if (!"interest".equals(stream.info().retention())
                 || held == 0
-                || isAttended(info)
-                || info.path("paused").asBoolean()) {
+                || info.numWaiting() > 0
+                || info.isPushBound()
+                || info.isPaused()) {
             return Optional.empty();
         }
         // The oldest message counts too: a consumer that had nothing to read was not neglected.
         Instant since = Stream.of(
-                        info.path("created"),
-                        info.at("/delivered/last_active"),
-                        info.at("/ack_floor/last_active"),
-                        stream.info().at("/state/first_ts"))
+                        info.created(),
+                        info.json().at("/delivered/last_active"),
+                        info.json().at("/ack_floor/last_active"),
+                        stream.info().state().path("first_ts"))
                 .flatMap(time -> Facts.time(time).stream())
                 .max(Comparator.naturalOrder())
                 .orElse(now);
@@ -276,8 +266,7 @@ final class ConsumerRules {
                 List.of(
                         Evidence.span("Idle for", idle),
                         Evidence.count("Messages held", held),
-                        Evidence.bytes(
-                                "Stream size", stream.info().at("/state/bytes").asLong())),
+                        Evidence.bytes("Stream size", stream.info().bytes())),
                 "If the consumer is still needed, start its worker instead.",
                 List.of(new Fix(
                         "delete_consumer",
@@ -286,11 +275,6 @@ final class ConsumerRules {
                         "The consumer is deleted, and with it the messages that no other consumer needs. This cannot be undone.",
                         List.of(),
                         Fix.newBody())));
-    }
-
-    /** Whether a client is pulling or subscribed. */
-    static boolean isAttended(JsonNode info) {
-        return info.path("num_waiting").asLong() > 0 || info.path("push_bound").asBoolean();
     }
 
     private long maxDeliver() {
@@ -302,7 +286,7 @@ final class ConsumerRules {
     }
 
     private boolean hasDeadLetters() {
-        return ConsumerMetadata.deadLetterSubject(consumer.info()).isPresent();
+        return consumer.info().deadLetterSubject().isPresent();
     }
 
     private boolean canHaveDeadLetters() {
@@ -312,7 +296,7 @@ final class ConsumerRules {
     }
 
     private String basis() {
-        return Basis.of(consumer.info());
+        return Basis.of(consumer.info().json());
     }
 
     private Optional<Finding> finding(

@@ -2,7 +2,6 @@ package io.penstock.controlplane.monitoring.advisor;
 
 import io.penstock.controlplane.activity.sample.Sample;
 import io.penstock.controlplane.activity.sample.StreamSample;
-import io.penstock.controlplane.clients.broker.ConsumerMetadata;
 import io.penstock.controlplane.clients.broker.Parallel;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
@@ -43,7 +42,7 @@ class DeadLetterCounts {
     Counted of(Sample sample) {
         List<Place> places = places(sample);
         List<Place> filled = places.stream()
-                .filter(place -> place.stream().info().at("/state/messages").asLong() > 0)
+                .filter(place -> place.stream().info().messages() > 0)
                 .toList();
         List<Optional<List<Pile>>> answers =
                 Parallel.asFarAsPossible(filled, place -> piles(sample.accountId(), place), DEADLINE);
@@ -68,12 +67,12 @@ class DeadLetterCounts {
     private static List<Place> places(Sample sample) {
         List<StreamSample> marked = sample.streams().stream()
                 .filter(StreamRules::keepsDeadLetters)
-                .filter(stream -> !stream.info().path("config").hasNonNull("mirror"))
+                .filter(stream -> !stream.info().isMirror())
                 .limit(MAX_PLACES)
                 .toList();
         Stream<Place> elsewhere = sample.streams().stream()
                 .flatMap(stream -> stream.consumers().stream())
-                .flatMap(consumer -> ConsumerMetadata.deadLetterSubject(consumer.info()).stream())
+                .flatMap(consumer -> consumer.info().deadLetterSubject().stream())
                 .distinct()
                 .filter(subject -> SubjectPatterns.isPattern(subject)
                         && holder(marked, subject).isEmpty())
@@ -85,11 +84,8 @@ class DeadLetterCounts {
 
     private static Optional<StreamSample> holder(List<StreamSample> streams, String subject) {
         return streams.stream()
-                .filter(stream -> stream.info()
-                        .path("config")
-                        .path("subjects")
-                        .valueStream()
-                        .anyMatch(own -> SubjectPatterns.isWithin(subject, own.asText())))
+                .filter(stream ->
+                        stream.info().subjects().stream().anyMatch(own -> SubjectPatterns.isWithin(subject, own)))
                 .findFirst();
     }
 }

@@ -3,6 +3,7 @@ package io.penstock.controlplane.monitoring.advisor;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.activity.sample.StreamSample;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.monitoring.advisor.Finding.Evidence;
 import io.penstock.controlplane.monitoring.advisor.Finding.Severity;
 import io.penstock.controlplane.platform.web.Durations;
@@ -26,45 +27,41 @@ final class DurabilityRules {
     DurabilityRules(Facts facts) {
         this.facts = facts;
         this.copied = facts.sample().streams().stream()
-                .map(stream -> stream.info().path("config"))
-                .filter(config -> !inMemory(config) && config.hasNonNull("mirror"))
-                .map(config -> config.path("mirror"))
+                .map(StreamSample::info)
+                .filter(info -> !info.inMemory() && info.isMirror())
+                .map(StreamInfo::mirror)
                 .filter(mirror -> !mirror.hasNonNull("external") && !mirror.hasNonNull("filter_subject"))
                 .map(mirror -> mirror.path("name").asText())
                 .collect(Collectors.toSet());
     }
 
     void check(StreamSample stream, Verdicts verdicts) {
-        JsonNode config = stream.info().path("config");
-        int replicas = config.path("num_replicas").asInt(1);
+        int replicas = stream.info().replicas();
         // A mirror can be filled again from its origin.
-        if (facts.production() && !config.hasNonNull("mirror")) {
-            if (inMemory(config) && !copied.contains(stream.name())) {
+        if (facts.production() && !stream.info().isMirror()) {
+            if (stream.info().inMemory() && !copied.contains(stream.name())) {
                 verdicts.found(memory(stream, replicas));
             }
             if (replicas <= 1) {
                 verdicts.found(oneReplica(stream));
             }
         }
-        if (replicas > 1 && !stream.info().path("cluster").hasNonNull("desired")) {
+        if (replicas > 1 && !stream.info().cluster().hasNonNull("desired")) {
             spare(stream, replicas).ifPresent(verdicts::found);
         } else if (replicas > 1) {
             verdicts.undecided(
-                    FindingKind.NO_REPLICA_TO_SPARE, Target.ofStream(stream.name()), Basis.of(stream.info()));
+                    FindingKind.NO_REPLICA_TO_SPARE,
+                    Target.ofStream(stream.name()),
+                    Basis.of(stream.info().json()));
         }
     }
 
-    private static boolean inMemory(JsonNode config) {
-        return "memory".equals(config.path("storage").asText());
-    }
-
     private Finding memory(StreamSample stream, int replicas) {
-        JsonNode config = stream.info().path("config");
         String copy = stream.name() + COPY_SUFFIX;
         // A mirror would take the messages of a work queue or an interest stream, and would not follow a bucket's
         // deletions.
         boolean canCopy = StreamKind.of(stream.name()) == StreamKind.STREAM
-                && "limits".equals(config.path("retention").asText("limits"))
+                && "limits".equals(stream.info().retention())
                 && Names.isBrokerName(copy)
                 && facts.index().stream(copy).isEmpty();
         return finding(
@@ -84,9 +81,9 @@ final class DurabilityRules {
     }
 
     private static Fix copyOnDisk(StreamSample stream, String copy) {
-        JsonNode config = stream.info().path("config");
+        JsonNode config = stream.info().config();
         // The copy must drop nothing that its origin keeps, and a small message takes up to twice the bytes on disk.
-        long limit = config.path("max_bytes").asLong();
+        long limit = stream.info().maxBytes();
         long bytes = limit > 0 ? 2 * Math.min(limit, Long.MAX_VALUE / 2) : -1;
         ObjectNode body = Fix.newBody()
                 .put("name", copy)
@@ -95,7 +92,7 @@ final class DurabilityRules {
                 .put("max_bytes", bytes)
                 .put("max_msgs", config.path("max_msgs").asLong(-1))
                 .put("max_msgs_per_subject", config.path("max_msgs_per_subject").asLong(-1))
-                .put("max_age", Durations.format(config.path("max_age").asLong()));
+                .put("max_age", Durations.format(stream.info().maxAgeNanos()));
         body.putObject("mirror").put("name", stream.name());
         return new Fix(
                 "copy_to_disk",
@@ -111,7 +108,8 @@ final class DurabilityRules {
     }
 
     private Finding oneReplica(StreamSample stream) {
-        boolean async = "async".equals(stream.info().at("/config/persist_mode").asText());
+        boolean async =
+                "async".equals(stream.info().config().path("persist_mode").asText());
         boolean canGrow = facts.mostReplicas() >= SAFE_REPLICAS && !async;
         String obstacle =
                 async ? "persist_mode: async allows only one replica. " : "This service cannot place three replicas. ";
@@ -128,7 +126,7 @@ final class DurabilityRules {
 
     /** A replica that only lags still counts, or every burst would make a finding. */
     private Optional<Finding> spare(StreamSample stream, int replicas) {
-        JsonNode cluster = stream.info().path("cluster");
+        JsonNode cluster = stream.info().cluster();
         long offline = cluster.path("replicas")
                 .valueStream()
                 .filter(peer -> peer.path("offline").asBoolean())
@@ -167,7 +165,7 @@ final class DurabilityRules {
     }
 
     private static Evidence stored(StreamSample stream) {
-        return Evidence.bytes("Stored", stream.info().at("/state/bytes").asLong());
+        return Evidence.bytes("Stored", stream.info().bytes());
     }
 
     private static Finding finding(
@@ -188,6 +186,6 @@ final class DurabilityRules {
                 evidence,
                 advice,
                 fixes,
-                Basis.of(stream.info()));
+                Basis.of(stream.info().json()));
     }
 }

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.delivery.consumer.ConsumerResource;
 import io.penstock.controlplane.delivery.consumer.ConsumerResource.PauseRequest;
@@ -101,8 +103,7 @@ class Fixes {
                 deadLetters.setUp(account, target.stream(), target.name(), body(fix.body(), DeadLetterSetup.class));
             case PAUSE_CONSUMER -> consumerOperations.pause(account, target.stream(), target.name(), pause(fix));
             case DELETE_CONSUMER -> consumerOperations.delete(account, target.stream(), target.name(), etag);
-            case REVOKE_CREDENTIAL ->
-                issuances.revokeIssuance(target.id(), body(fix.body(), RevokeRequest.class));
+            case REVOKE_CREDENTIAL -> issuances.revokeIssuance(target.id(), body(fix.body(), RevokeRequest.class));
             case ISSUE_CREDENTIAL ->
                 credentials.issue(fix.body().path("user").asText(), bodies.of(new byte[0], IssueRequest.class));
             case RESTART_COUNT -> RestResponse.noContent();
@@ -121,20 +122,20 @@ class Fixes {
             return null;
         }
         if (target.type() == Target.Type.CONSUMER) {
-            JsonNode info = consumers.find(account, target.stream(), target.name());
-            requireSame(finding, Basis.of(info));
+            ConsumerInfo info = consumers.find(account, target.stream(), target.name());
+            requireSame(finding, Basis.of(info.json()));
             return Views.etag(info);
         }
         StreamAccess.Found found = streamAccess.find(account, target.stream());
-        requireSame(finding, Basis.of(found.info()));
+        requireSame(finding, Basis.of(found.info().json()));
         requireRoom(fix, found.info());
         return Views.etag(found.info(), found.deletionProtection());
     }
 
     /** A fix never removes stored messages and never lowers a limit. */
-    private static void requireRoom(Fix fix, JsonNode stream) {
-        long stored = stream.at("/state/bytes").asLong();
-        long least = Math.max(stored, stream.at("/config/max_bytes").asLong());
+    private static void requireRoom(Fix fix, StreamInfo stream) {
+        long stored = stream.bytes();
+        long least = Math.max(stored, stream.maxBytes());
         if (fix.proposedMaxBytes() != null && fix.proposedMaxBytes() <= least) {
             throw ProblemException.invalidField(
                     ErrorCode.VALIDATION_FAILED,

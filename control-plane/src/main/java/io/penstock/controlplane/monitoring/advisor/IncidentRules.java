@@ -6,7 +6,6 @@ import io.penstock.controlplane.activity.edge.EdgeSiteStates;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.StreamSample;
 import io.penstock.controlplane.clients.broker.ArchiveSetting;
-import io.penstock.controlplane.clients.broker.ConsumerMetadata;
 import io.penstock.controlplane.delivery.connector.ConnectorRows;
 import io.penstock.controlplane.monitoring.advisor.Finding.Evidence;
 import io.penstock.controlplane.monitoring.advisor.Finding.Severity;
@@ -62,7 +61,8 @@ final class IncidentRules {
         Map<String, List<ConsumerSample>> bySubject = new HashMap<>();
         facts.sample().streams().stream()
                 .flatMap(stream -> stream.consumers().stream())
-                .forEach(consumer -> ConsumerMetadata.deadLetterSubject(consumer.info())
+                .forEach(consumer -> consumer.info()
+                        .deadLetterSubject()
                         .ifPresent(subject -> bySubject
                                 .computeIfAbsent(subject, _ -> new ArrayList<>())
                                 .add(consumer)));
@@ -188,7 +188,7 @@ final class IncidentRules {
     private void archive(Verdicts verdicts) {
         JsonNode usage = facts.sample().usage();
         boolean wanted = facts.sample().streams().stream()
-                .anyMatch(stream -> ArchiveSetting.anyIn(stream.info().path("config")));
+                .anyMatch(stream -> ArchiveSetting.anyIn(stream.info().config()));
         if (!usage.isObject() || (!wanted && !facts.sample().streamsComplete())) {
             verdicts.undecided(FindingKind.ARCHIVE_FULL);
             return;
@@ -241,7 +241,7 @@ final class IncidentRules {
 
     /** A sealed stream has stopped copying on purpose. */
     private static Stream<JsonNode> origins(StreamSample stream) {
-        return stream.info().at("/config/sealed").asBoolean()
+        return stream.info().isSealed()
                 ? Stream.empty()
                 : Stream.concat(
                         Stream.of(stream.status().path("mirror")),

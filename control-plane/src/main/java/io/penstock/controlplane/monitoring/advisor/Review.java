@@ -55,7 +55,7 @@ public record Review(List<Entry> entries, Memory memory) {
                 durability.check(stream, verdicts);
                 SchemaRules.check(stream, thresholds, trends, verdicts);
                 stream.consumers().stream()
-                        .filter(ConsumerRules::isDurable)
+                        .filter(one -> one.info().isDurable())
                         .filter(consumer -> !facts.belongsToConnector(consumer))
                         .forEach(consumer ->
                                 new ConsumerRules(facts.now(), thresholds, stream, consumer).check(trends, verdicts));

@@ -13,7 +13,7 @@ final class SchemaRules {
     static void check(StreamSample stream, Thresholds thresholds, Trends trends, Verdicts verdicts) {
         Target target = Target.ofStream(stream.name());
         Trends.Counter counter =
-                new Trends.Counter("violations", target, stream.info().path("created"));
+                new Trends.Counter("violations", target, stream.info().created());
         if (!stream.status().isObject()) {
             trends.unread(counter);
             verdicts.undecided(FindingKind.SCHEMA_VIOLATIONS, target, "");

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.StreamSample;
 import io.penstock.controlplane.clients.broker.ArchiveSetting;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.delivery.deadletter.DeadLetterPlaces;
 import io.penstock.controlplane.monitoring.advisor.Finding.Evidence;
 import io.penstock.controlplane.monitoring.advisor.Finding.Severity;
@@ -20,8 +22,7 @@ final class StreamRules {
 
     private final Thresholds thresholds;
     private final StreamSample stream;
-    private final JsonNode config;
-    private final JsonNode state;
+    private final StreamInfo info;
     private final Target target;
     private final boolean takesDeadLetters;
 
@@ -29,19 +30,17 @@ final class StreamRules {
         this.takesDeadLetters = takesDeadLetters;
         this.thresholds = thresholds;
         this.stream = stream;
-        this.config = stream.info().path("config");
-        this.state = stream.info().path("state");
+        this.info = stream.info();
         this.target = Target.ofStream(stream.name());
     }
 
     static boolean keepsDeadLetters(StreamSample stream) {
-        return stream.info().at("/config/metadata").has(DeadLetterPlaces.MARK);
+        return stream.info().metadata().has(DeadLetterPlaces.MARK);
     }
 
     /** A round number that is at least twice what the stream holds. */
     private static long byteLimitFor(StreamSample stream) {
-        long least = Math.max(
-                SMALLEST_BYTE_LIMIT, 2 * stream.info().at("/state/bytes").asLong());
+        long least = Math.max(SMALLEST_BYTE_LIMIT, 2 * stream.info().bytes());
         return LongStream.iterate(1, power -> power * 10)
                 .flatMap(power -> LongStream.of(power, 2 * power, 5 * power))
                 .filter(limit -> limit >= least)
@@ -51,14 +50,14 @@ final class StreamRules {
 
     /** Buckets are left alone: their clients wait for acknowledgements, and dropping old revisions is their purpose. */
     void check(Trends trends, Verdicts verdicts) {
-        if (target.type() != Target.Type.STREAM || config.path("sealed").asBoolean()) {
+        if (target.type() != Target.Type.STREAM || info.isSealed()) {
             return;
         }
         if (limit("max_bytes") <= 0 && !keepsDeadLetters(stream)) {
             verdicts.found(noByteLimit());
         }
         // A first byte limit or more replicas do not end a loss that the limit on messages causes.
-        Object limits = List.of(stream.info().path("created"), config.path("discard"), bindingLimits());
+        Object limits = List.of(info.created(), info.config().path("discard"), bindingLimits());
         Trends.Counter dropped = new Trends.Counter("dropped", target, limits);
         Trends.Counter refused = new Trends.Counter("refused", target, limits);
         JsonNode status = stream.status();
@@ -82,9 +81,9 @@ final class StreamRules {
 
     private Finding noByteLimit() {
         // Work queues, interest streams and dead-letter streams hold only messages that are still needed.
-        boolean drops = !refusesWhenFull() && keepsReadMessages() && !takesDeadLetters;
+        boolean drops = !info.discardsNew() && keepsReadMessages() && !takesDeadLetters;
         List<Fix> fixes = new ArrayList<>(List.of(byteLimit("set_byte_limit", "Limit it to ", drops)));
-        if (drops && stream.consumers().stream().anyMatch(ConsumerRules::isDurable)) {
+        if (drops && stream.consumers().stream().anyMatch(one -> one.info().isDurable())) {
             fixes.add(byteLimit("refuse_beyond_limit", "Refuse messages beyond ", false));
         }
         return finding(
@@ -94,9 +93,7 @@ final class StreamRules {
                 archives()
                         ? "It can grow until the account's archive is full, and then the account's other streams stop archiving too."
                         : "It can grow until the account's storage is full, and then the account's other streams refuse messages too.",
-                List.of(
-                        Evidence.bytes("Stored", state.path("bytes").asLong()),
-                        Evidence.count("Messages", state.path("messages").asLong())),
+                List.of(Evidence.bytes("Stored", info.bytes()), Evidence.count("Messages", info.messages())),
                 "Choose a size that holds the longest backlog that you expect.",
                 fixes);
     }
@@ -106,7 +103,7 @@ final class StreamRules {
         List<Fix.Change> changes =
                 new ArrayList<>(List.of(new Fix.Change("max_bytes", "unlimited", Figures.bytes(bytes))));
         ObjectNode body = Fix.newBody().put("max_bytes", bytes);
-        if (!drops && !refusesWhenFull()) {
+        if (!drops && !info.discardsNew()) {
             changes.add(new Fix.Change("discard", "old", "new"));
             body.put("discard", "new");
         }
@@ -125,9 +122,9 @@ final class StreamRules {
 
     private Optional<Finding> dropping(Trends trends, Trends.Counter counter) {
         long discarded = stream.status().path("discarded").asLong();
-        boolean bounded = !refusesWhenFull() && (limit("max_bytes") > 0 || limit("max_msgs") > 0);
+        boolean bounded = !info.discardsNew() && (limit("max_bytes") > 0 || limit("max_msgs") > 0);
         Optional<ConsumerSample> last = stream.consumers().stream()
-                .filter(one -> bounded && ConsumerRules.isDurable(one) && missed(one) > 0)
+                .filter(one -> bounded && one.info().isDurable() && missed(one) > 0)
                 .max(Comparator.comparingLong(this::missed));
         long grown = trends.growth(counter, stream.status(), discarded);
         // These streams hold only what is still needed, so every dropped message was unread.
@@ -164,29 +161,21 @@ final class StreamRules {
 
     /** How many sequences before the stream's first one the consumer never got. */
     private long missed(ConsumerSample consumer) {
-        JsonNode info = consumer.info();
-        boolean filtered = info.path("config").hasNonNull("filter_subject")
-                || info.path("config").hasNonNull("filter_subjects");
+        ConsumerInfo reader = consumer.info();
+        boolean filtered =
+                reader.config().hasNonNull("filter_subject") || reader.config().hasNonNull("filter_subjects");
         // A filtered consumer that is up to date may stand far back, at the last message that matched.
-        if (info.path("num_pending").asLong() == 0
-                || (filtered && info.path("num_waiting").asLong() > 0 && !isWindowFull(info))) {
+        if (reader.numPending() == 0 || (filtered && reader.numWaiting() > 0 && !reader.isWindowFull())) {
             return 0;
         }
-        return state.path("first_seq").asLong()
-                - 1
-                - info.at("/delivered/stream_seq").asLong();
-    }
-
-    private static boolean isWindowFull(JsonNode info) {
-        long most = info.at("/config/max_ack_pending").asLong();
-        return most > 0 && info.path("num_ack_pending").asLong() >= most;
+        return info.firstSeq() - 1 - reader.json().at("/delivered/stream_seq").asLong();
     }
 
     private Optional<Finding> refusing(long refused) {
         if (refused == 0) {
             return Optional.empty();
         }
-        boolean bounded = refusesWhenFull() && (limit("max_bytes") > 0 || limit("max_msgs") > 0);
+        boolean bounded = info.discardsNew() && (limit("max_bytes") > 0 || limit("max_msgs") > 0);
         return Optional.of(finding(
                 FindingKind.REFUSED_PUBLISHES,
                 Severity.CRITICAL,
@@ -202,8 +191,8 @@ final class StreamRules {
 
     /** Of max_bytes and max_msgs, the one that the stream is closer to. */
     private String nearestLimit() {
-        double bytes = limit("max_bytes") > 0 ? state.path("bytes").asDouble() / (double) limit("max_bytes") : -1;
-        double messages = limit("max_msgs") > 0 ? state.path("messages").asDouble() / (double) limit("max_msgs") : -1;
+        double bytes = limit("max_bytes") > 0 ? (double) info.bytes() / (double) limit("max_bytes") : -1;
+        double messages = limit("max_msgs") > 0 ? (double) info.messages() / (double) limit("max_msgs") : -1;
         return messages >= bytes ? "max_msgs" : "max_bytes";
     }
 
@@ -228,10 +217,7 @@ final class StreamRules {
     private List<Evidence> withFill(Evidence first) {
         List<Evidence> evidence = new ArrayList<>(List.of(first));
         boolean bytes = "max_bytes".equals(nearestLimit());
-        evidence.add(
-                bytes
-                        ? Evidence.bytes("Stored", state.path("bytes").asLong())
-                        : Evidence.count("Messages", state.path("messages").asLong()));
+        evidence.add(bytes ? Evidence.bytes("Stored", info.bytes()) : Evidence.count("Messages", info.messages()));
         if (limit(nearestLimit()) > 0) {
             evidence.add(
                     bytes
@@ -242,23 +228,19 @@ final class StreamRules {
     }
 
     private boolean archives() {
-        return ArchiveSetting.anyIn(config);
-    }
-
-    private boolean refusesWhenFull() {
-        return "new".equals(config.path("discard").asText());
+        return ArchiveSetting.anyIn(info.config());
     }
 
     private boolean keepsReadMessages() {
-        return "limits".equals(config.path("retention").asText("limits"));
+        return "limits".equals(info.retention());
     }
 
     private long limit(String field) {
-        return config.path(field).asLong();
+        return info.config().path(field).asLong();
     }
 
     private String basis() {
-        return Basis.of(stream.info());
+        return Basis.of(info.json());
     }
 
     private Finding finding(

@@ -92,8 +92,7 @@ record Condition(
             case CONSUMER ->
                 streams.stream()
                         .flatMap(one -> one.consumers().stream()
-                                .filter(each -> consumer != null
-                                        || each.info().path("config").hasNonNull("durable_name"))
+                                .filter(each -> consumer != null || each.info().isDurable())
                                 .map(each -> Target.ofConsumer(one.name(), each.name())));
         };
         return targets.map(target -> new Subject(metric.code(), target));

@@ -79,12 +79,9 @@ enum Metric {
             case CONSUMER_ACK_PENDING ->
                 consumer(sample, target)
                         .map(one -> new Reading(
-                                one.info().path("num_ack_pending").asLong(),
-                                one.info().at("/config/max_ack_pending").asLong()));
+                                one.info().numAckPending(), one.info().maxAckPending()));
             case CONSUMER_REDELIVERED ->
-                consumer(sample, target)
-                        .map(one ->
-                                new Reading(one.info().path("num_redelivered").asLong(), 0));
+                consumer(sample, target).map(one -> new Reading(one.info().numRedelivered(), 0));
         };
     }
 
@@ -123,8 +120,8 @@ enum Metric {
                 .filter(StreamSample::hasState)
                 .map(StreamSample::info)
                 .map(info -> new Reading(
-                        info.path("state").path(field).asLong(),
-                        info.path("config").path(limit).asLong()));
+                        info.state().path(field).asLong(),
+                        info.config().path(limit).asLong()));
     }
 
     private static Optional<ConsumerSample> consumer(SampleIndex sample, Target target) {

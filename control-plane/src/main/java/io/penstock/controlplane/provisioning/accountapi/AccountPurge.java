@@ -98,9 +98,7 @@ public class AccountPurge implements DueHandler {
         try {
             jetStream
                     .streams(id, null)
-                    .forEach(info -> jetStream
-                            .of(info)
-                            .call(id, "STREAM.DELETE." + info.at("/config/name").asText(), null));
+                    .forEach(info -> jetStream.of(info).call(id, "STREAM.DELETE." + info.name(), null));
             new MqttStorage(jetStream, id).delete();
         } catch (ProblemException refused) {
             // Without JetStream there are no streams; without keys an earlier round got further than this.

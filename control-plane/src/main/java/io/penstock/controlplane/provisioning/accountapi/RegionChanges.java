@@ -1,10 +1,9 @@
 package io.penstock.controlplane.provisioning.accountapi;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MqttStorage;
-import io.penstock.controlplane.clients.broker.StreamPlace;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.region.RegionHealth;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.tenants.account.AccountEntity;
@@ -79,9 +78,8 @@ class RegionChanges {
             throw RegionHealth.away(away, "It can be closed once it is back and stores no streams of the account.");
         }
         List<String> left = list.streams().stream()
-                .filter(info ->
-                        StreamPlace.region(info).filter(closing::contains).isPresent())
-                .map(RegionChanges::name)
+                .filter(info -> info.region().filter(closing::contains).isPresent())
+                .map(StreamInfo::name)
                 .sorted()
                 .limit(MAX_NAMED)
                 .toList();
@@ -94,7 +92,7 @@ class RegionChanges {
         }
         for (String region : closing) {
             if (new MqttStorage(jetStream.in(region), accountId)
-                    .infos().stream().anyMatch(info -> StreamPlace.region(info).equals(Optional.of(region)))) {
+                    .infos().stream().anyMatch(info -> info.region().equals(Optional.of(region)))) {
                 throw ProblemException.of(
                         ErrorCode.STATE_CONFLICT,
                         "Region " + region
@@ -102,9 +100,5 @@ class RegionChanges {
                                 + accountId + "/mqtt.");
             }
         }
-    }
-
-    private static String name(JsonNode info) {
-        return info.at("/config/name").asText();
     }
 }

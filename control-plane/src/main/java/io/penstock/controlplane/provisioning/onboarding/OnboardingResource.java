@@ -1,7 +1,7 @@
 package io.penstock.controlplane.provisioning.onboarding;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -120,7 +120,7 @@ public class OnboardingResource {
         return get(id);
     }
 
-    private List<JsonNode> streams(String accountId) {
+    private List<StreamInfo> streams(String accountId) {
         try {
             return jetStream.streamsAsKnown(accountId, null);
         } catch (RuntimeException unreachable) {
@@ -129,7 +129,7 @@ public class OnboardingResource {
         }
     }
 
-    private static Onboarding view(Facts facts, List<JsonNode> streams) {
+    private static Onboarding view(Facts facts, List<StreamInfo> streams) {
         Stream<IssuanceEntity> given = facts.issued().stream().filter(issuance -> issuance.jti != null);
         Instant created = given.map(issuance -> issuance.issuedAt)
                 .min(Comparator.naturalOrder())
@@ -138,14 +138,11 @@ public class OnboardingResource {
                 .filter(issuance -> issuance.firstConnectedAt != null)
                 .min(Comparator.comparing(issuance -> issuance.firstConnectedAt))
                 .orElse(null);
-        Instant stream =
-                earliest(streams.stream().map(info -> info.path("created").asText()));
-        boolean published = streams.stream()
-                .anyMatch(info -> info.path("state").path("last_seq").asLong() > 0);
+        Instant stream = earliest(streams.stream().map(info -> info.created().asText()));
+        boolean published = streams.stream().anyMatch(info -> info.lastSeq() > 0);
         Instant stored = earliest(streams.stream()
-                .map(info -> info.path("state"))
-                .filter(state -> state.path("messages").asLong() > 0)
-                .map(state -> state.path("first_ts").asText()));
+                .filter(info -> info.messages() > 0)
+                .map(info -> info.state().path("first_ts").asText()));
         return new Onboarding(
                 new OnboardingStep(created != null, created),
                 first == null

@@ -108,7 +108,7 @@ class StreamSharing {
     private void requireShareable(String account, String stream) {
         StreamAccess.Found found = JetStream.ifThere(() -> streams.find(account, stream, Permission.MESSAGES_READ))
                 .orElseThrow(() -> Shares.invalid("stream", "exists", "the account has no such stream"));
-        if (!"limits".equals(found.info().at("/config/retention").asText("limits"))) {
+        if (!"limits".equals(found.info().retention())) {
             throw Shares.invalid(
                     "stream",
                     "retention",

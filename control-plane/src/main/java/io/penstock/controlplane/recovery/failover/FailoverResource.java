@@ -139,7 +139,7 @@ public class FailoverResource {
             @Doc(optional = true) Body<PromotionRequest> body) {
         PromotionRequest form = body.read();
         Found mirror = access.find(account, stream);
-        boolean promoted = Promotions.wasPromoted(mirror);
+        boolean promoted = mirror.info().wasPromoted();
         return commands.of(() -> promoted ? Promotion.of(mirror, null) : promotions.promote(mirror, form.subjects()))
                 .plan(() -> Promotion.of(mirror, promoted ? null : promotions.tryPromote(mirror, form.subjects())))
                 .once(body)

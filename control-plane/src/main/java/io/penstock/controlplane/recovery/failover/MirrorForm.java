@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ArchiveSetting;
-import io.penstock.controlplane.clients.broker.StreamPlace;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -37,11 +37,10 @@ final class MirrorForm {
     private MirrorForm() {}
 
     /** @param name null for the origin's name with the region's after it */
-    static ObjectNode of(JsonNode origin, String region, String name) {
-        JsonNode config = origin.path("config");
-        String originName = config.path("name").asText();
-        requireMirrorable(config);
-        if (StreamPlace.region(origin).filter(region::equals).isPresent()) {
+    static ObjectNode of(StreamInfo origin, String region, String name) {
+        JsonNode config = origin.config();
+        requireMirrorable(origin);
+        if (origin.region().filter(region::equals).isPresent()) {
             throw ProblemException.invalidField(
                     ErrorCode.VALIDATION_FAILED,
                     "region",
@@ -49,27 +48,27 @@ final class MirrorForm {
                     "the stream itself is in " + region + "; choose another region");
         }
         ObjectNode mirror = JsonNodeFactory.instance.objectNode();
-        mirror.put("name", name == null ? originName + "_" + region.toUpperCase(Locale.ROOT) : name);
+        mirror.put("name", name == null ? origin.name() + "_" + region.toUpperCase(Locale.ROOT) : name);
         COPIED.stream().filter(config::hasNonNull).forEach(field -> mirror.set(field, config.get(field)));
-        config.path("metadata").forEachEntry((key, value) -> {
+        origin.metadata().forEachEntry((key, value) -> {
             if (ArchiveSetting.isKey(key)) {
                 mirror.withObjectProperty("metadata").set(key, value);
             }
         });
-        mirror.putObject("mirror").put("name", originName);
+        mirror.putObject("mirror").put("name", origin.name());
         mirror.putObject("placement").put("cluster", region);
         return mirror;
     }
 
-    private static void requireMirrorable(JsonNode config) {
+    private static void requireMirrorable(StreamInfo origin) {
         String reason = null;
-        if (StreamKind.of(config.path("name").asText()) != StreamKind.STREAM) {
+        if (StreamKind.of(origin.name()) != StreamKind.STREAM) {
             reason = "Clients find a bucket by the name of its stream, so a mirror could not stand in for it.";
-        } else if (config.hasNonNull("mirror")) {
+        } else if (origin.isMirror()) {
             reason = "It is a mirror itself. Mirror its origin, or promote it first.";
-        } else if (config.path("allow_msg_counter").asBoolean()) {
+        } else if (origin.config().path("allow_msg_counter").asBoolean()) {
             reason = "The mirror of a counter stream could not be promoted.";
-        } else if (!"limits".equals(config.path("retention").asText("limits"))) {
+        } else if (!"limits".equals(origin.retention())) {
             reason =
                     "Only a stream with the retention limits can be mirrored: a mirror does not learn of acknowledgements.";
         }

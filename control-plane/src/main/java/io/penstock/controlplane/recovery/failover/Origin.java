@@ -1,8 +1,7 @@
 package io.penstock.controlplane.recovery.failover;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.controlplane.clients.broker.StreamPlace;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.web.Durations;
@@ -48,18 +47,18 @@ record Origin(
         }
     }
 
-    static Origin reachable(String name, JsonNode mirror, JsonNode origin) {
-        long lag = Math.max(0, lastSeq(origin) - lastSeq(mirror));
+    static Origin reachable(String name, StreamInfo mirror, StreamInfo origin) {
+        long lag = Math.max(0, origin.lastSeq() - mirror.lastSeq());
         String warning = lag == 0
                 ? null
                 : "The mirror is " + messages(lag) + " behind " + name
                         + ". The origin stops taking messages first, and the mirror gets 2 s to catch up."
                         + " What it has not copied by then stays in " + name + " only.";
-        return of(name, StreamPlace.region(origin).orElse(null), State.REACHABLE, lag, mirror, warning);
+        return of(name, origin.region().orElse(null), State.REACHABLE, lag, mirror, warning);
     }
 
-    static Origin unreachable(String name, JsonNode mirror) {
-        long lag = mirror.at("/mirror/lag").asLong();
+    static Origin unreachable(String name, StreamInfo mirror) {
+        long lag = mirror.json().at("/mirror/lag").asLong();
         String known = lag == 0 ? "" : " At the last contact the mirror was " + messages(lag) + " behind.";
         return of(
                 name,
@@ -67,7 +66,7 @@ record Origin(
                 State.UNREACHABLE,
                 lag,
                 mirror,
-                name + " cannot be reached and may hold acknowledged messages after sequence " + lastSeq(mirror) + "."
+                name + " cannot be reached and may hold acknowledged messages after sequence " + mirror.lastSeq() + "."
                         + known
                         + " They are not copied later, and the promoted stream uses their sequence numbers again. If "
                         + name
@@ -75,7 +74,7 @@ record Origin(
                         + " It keeps them all, so you can read them there when it is back.");
     }
 
-    static Origin deleted(String name, JsonNode mirror) {
+    static Origin deleted(String name, StreamInfo mirror) {
         return of(
                 name,
                 null,
@@ -86,10 +85,9 @@ record Origin(
     }
 
     /** What is left to say once the mirror is promoted. */
-    Origin afterPromotion(JsonNode promoted, JsonNode origin) {
-        long copiedUpTo = Math.max(
-                Long.parseLong(mirrorLastSeq), promoted.at("/state/last_seq").asLong());
-        long left = Math.max(0, lastSeq(origin) - copiedUpTo);
+    Origin afterPromotion(StreamInfo promoted, StreamInfo origin) {
+        long copiedUpTo = Math.max(Long.parseLong(mirrorLastSeq), promoted.lastSeq());
+        long left = Math.max(0, origin.lastSeq() - copiedUpTo);
         return new Origin(
                 name,
                 region,
@@ -103,20 +101,16 @@ record Origin(
                                 + " that the mirror had not copied.");
     }
 
-    private static Origin of(String name, String region, State state, long lag, JsonNode mirror, String warning) {
-        long active = mirror.at("/mirror/active").asLong(-1);
+    private static Origin of(String name, String region, State state, long lag, StreamInfo mirror, String warning) {
+        long active = mirror.json().at("/mirror/active").asLong(-1);
         return new Origin(
                 name,
                 region,
                 state,
                 Long.toString(lag),
-                Long.toString(lastSeq(mirror)),
+                Long.toString(mirror.lastSeq()),
                 active < 0 ? null : Durations.format(active),
                 warning);
-    }
-
-    private static long lastSeq(JsonNode info) {
-        return info.at("/state/last_seq").asLong();
     }
 
     private static String messages(long count) {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
-import io.penstock.controlplane.clients.broker.MetadataFlag;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.recovery.failover.FailoverResource.Promotion;
@@ -34,15 +34,9 @@ class Promotions {
         this.opened = opened;
     }
 
-    /** The broker marks a stream that it has promoted. */
-    static boolean wasPromoted(Found stream) {
-        JsonNode config = stream.info().path("config");
-        return !config.hasNonNull("mirror") && config.path("metadata").has(MetadataFlag.PROMOTION_KEY);
-    }
-
     /** 409 unless the stream mirrors another stream of its account. */
     Origin origin(Found mirror) {
-        JsonNode source = mirror.info().at("/config/mirror");
+        JsonNode source = mirror.info().mirror();
         if (!source.isObject()) {
             throw ProblemException.of(ErrorCode.STATE_CONFLICT, "The stream is not a mirror.");
         }
@@ -82,7 +76,7 @@ class Promotions {
                         "last_seq",
                         origin.mirrorLastSeq()),
                 () -> jetStream.ensure(account, "STREAM.PROMOTE." + mirror.name(), body));
-        JsonNode info = StreamOpened.aroundPromotion(opened, account, mirror.name(), promotion);
+        StreamInfo info = new StreamInfo(StreamOpened.aroundPromotion(opened, account, mirror.name(), promotion));
         return Promotion.of(new Found(account, info, mirror.deletionProtection()), settled(account, origin, info));
     }
 
@@ -116,7 +110,7 @@ class Promotions {
     }
 
     /** An origin that was reachable has stopped by now, so what it keeps for itself can be counted. */
-    private Origin settled(String account, Origin before, JsonNode promoted) {
+    private Origin settled(String account, Origin before, StreamInfo promoted) {
         if (before.state() != Origin.State.REACHABLE) {
             return before;
         }

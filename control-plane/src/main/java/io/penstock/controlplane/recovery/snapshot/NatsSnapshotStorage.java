@@ -9,6 +9,7 @@ import io.nats.client.NUID;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
 import io.penstock.controlplane.clients.broker.NatsBroker;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.streams.stream.StreamKind;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -66,7 +67,7 @@ class NatsSnapshotStorage implements SnapshotStorage {
     public Taken take(Place place, JsonNode config, boolean withConsumers, LongConsumer progress) {
         delete(place);
         String stream = config.path("name").asText();
-        JsonNode info = JetStream.ifThere(() -> api(place).stream(place.account(), stream))
+        StreamInfo info = JetStream.ifThere(() -> api(place).stream(place.account(), stream))
                 .orElseThrow(() -> ProblemException.of(ErrorCode.STATE_CONFLICT, "The stream was deleted."));
         ObjectNode store = createStore(place, info);
         // The archive comes to one connection, so that must have its whole life before it.
@@ -77,7 +78,7 @@ class NatsSnapshotStorage implements SnapshotStorage {
                 Taken received = receive(connection, place, info, withConsumers, chunks);
                 JsonNode sealed = api(place)
                         .ensure(place.account(), "STREAM.UPDATE." + storeName(place), store.put("sealed", true));
-                if (sealed.at("/state/messages").asLong() != chunks.count) {
+                if (new StreamInfo(sealed).messages() != chunks.count) {
                     throw foreignMessage();
                 }
                 return received;
@@ -87,8 +88,8 @@ class NatsSnapshotStorage implements SnapshotStorage {
         });
     }
 
-    private ObjectNode createStore(Place place, JsonNode origin) {
-        JsonNode config = origin.path("config");
+    private ObjectNode createStore(Place place, StreamInfo origin) {
+        JsonNode config = origin.config();
         ObjectNode store = json.createObjectNode()
                 .put("name", storeName(place))
                 .put("description", "Holds a snapshot. Delete the snapshot to remove it.")
@@ -108,21 +109,21 @@ class NatsSnapshotStorage implements SnapshotStorage {
             if (!Integer.valueOf(MAX_BYTES_REQUIRED).equals(refused.params().get("err_code"))) {
                 throw refused;
             }
-            long bytes = origin.at("/state/bytes").asLong();
+            long bytes = origin.bytes();
             store.put("max_bytes", bytes + bytes / 8 + CHUNK_BYTES);
             api(place).ensure(place.account(), "STREAM.CREATE." + storeName(place), store);
         }
         return store;
     }
 
-    private Taken receive(Connection connection, Place place, JsonNode info, boolean withConsumers, Chunks chunks)
+    private Taken receive(Connection connection, Place place, StreamInfo info, boolean withConsumers, Chunks chunks)
             throws IOException {
         try (SnapshotReceiver receiver = new SnapshotReceiver(connection)) {
             ObjectNode request = json.valueToTree(receiver.request());
             JsonNode state = api(place)
                     .call(
                             place.account(),
-                            "STREAM.SNAPSHOT." + info.at("/config/name").asText(),
+                            "STREAM.SNAPSHOT." + info.name(),
                             request.put("no_consumers", !withConsumers))
                     .path("state");
             MessageDigest digest = sha256();
@@ -131,7 +132,7 @@ class NatsSnapshotStorage implements SnapshotStorage {
             receiver.transferTo(new DigestOutputStream(new CipherOutputStream(chunks, cipher(key)), digest));
             chunks.flush();
             return new Taken(
-                    info.path("config"),
+                    info.config(),
                     state.path("messages").asLong(),
                     withConsumers ? state.path("consumer_count").asLong() : 0,
                     state.path("bytes").asLong(),
@@ -193,9 +194,7 @@ class NatsSnapshotStorage implements SnapshotStorage {
         String name = config.path("name").asText();
         boolean done = JetStream.ifThere(() -> jetStream.stream(place.account(), name))
                 .filter(info -> place.snapshot()
-                        .equals(info.at("/config/metadata")
-                                .path(RestoreForm.ORIGIN_KEY)
-                                .asText()))
+                        .equals(info.metadata().path(RestoreForm.ORIGIN_KEY).asText()))
                 .isPresent();
         if (done) {
             return;
@@ -233,8 +232,7 @@ class NatsSnapshotStorage implements SnapshotStorage {
     public Archive open(Place place, Secrets secrets) {
         long count = JetStream.ifThere(() -> api(place).stream(place.account(), storeName(place)))
                 .orElseThrow(NatsSnapshotStorage::damaged)
-                .at("/state/last_seq")
-                .asLong();
+                .lastSeq();
         return chunks -> {
             Cipher cipher = cipher(HexFormat.of().parseHex(secrets.key()));
             MessageDigest digest = sha256();

@@ -1,6 +1,7 @@
 package io.penstock.controlplane.recovery.snapshot;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.tenants.plan.Limit;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -10,12 +11,12 @@ final class SnapshotRoom {
     private SnapshotRoom() {}
 
     /** Takes the broker's information on account and stream. Asks for an eighth more than the uncompressed size. */
-    static void require(JsonNode account, JsonNode stream) {
-        int replicas = stream.at("/config/num_replicas").asInt(1);
+    static void require(JsonNode account, StreamInfo stream) {
+        int replicas = stream.replicas();
         // A tier's limit counts one replica, and a flat limit all of them.
         boolean tiered = account.path("tiers").has("R" + replicas);
         JsonNode use = tiered ? account.at("/tiers/R" + replicas) : account;
-        long bytes = stream.at("/state/bytes").asLong();
+        long bytes = stream.bytes();
         long needed = (bytes + bytes / 8) * (tiered ? 1 : replicas);
         long limit = use.at("/limits/max_storage").asLong(-1);
         long free = Math.max(0, limit - use.path("storage").asLong());

@@ -3,7 +3,6 @@ package io.penstock.controlplane.recovery.snapshot;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
-import io.penstock.controlplane.clients.broker.StreamPlace;
 import io.penstock.controlplane.clients.command.Outcome;
 import io.penstock.controlplane.clients.region.Regions;
 import io.penstock.controlplane.platform.audit.Audit;
@@ -63,7 +62,7 @@ class Snapshots {
     }
 
     void requireSmallEnough(StreamAccess.Found stream) {
-        long bytes = stream.info().at("/state/bytes").asLong();
+        long bytes = stream.info().bytes();
         if (bytes > maxStreamBytes) {
             throw ProblemException.of(
                             ErrorCode.STATE_CONFLICT,
@@ -75,7 +74,7 @@ class Snapshots {
 
     /** Null where the service has one region. */
     String regionOf(StreamAccess.Found stream) {
-        return regions.several() ? StreamPlace.region(stream.info()).orElse(null) : null;
+        return regions.several() ? stream.info().region().orElse(null) : null;
     }
 
     /** A bucket's consumers are mostly the watches of connected clients, so they are left out by default. */
@@ -100,8 +99,8 @@ class Snapshots {
         row.region = regionOf(stream);
         row.description = Objects.requireNonNullElse(form.description(), "");
         row.withConsumers = withConsumers(row.stream, form.includeConsumers());
-        row.messages = stream.info().at("/state/messages").asLong();
-        row.streamBytes = stream.info().at("/state/bytes").asLong();
+        row.messages = stream.info().messages();
+        row.streamBytes = stream.info().bytes();
         start(scope, row);
         return Outcome.of(view(row));
     }

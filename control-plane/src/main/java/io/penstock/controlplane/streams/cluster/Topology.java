@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.Broker.Node;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
@@ -97,15 +98,15 @@ public final class Topology {
     /** One stream: how many replicas it should have, and its cluster as the broker tells it, null where it tells none. */
     private record Placed(String stream, int size, JsonNode cluster) {}
 
-    static View of(List<JsonNode> streams, List<Node> heard) {
+    static View of(List<StreamInfo> streams, List<Node> heard) {
         Map<String, Node> known = heard.stream()
                 .collect(Collectors.toMap(Node::name, Function.identity(), (first, second) -> first, TreeMap::new));
         List<Placed> placed = streams.stream().map(info -> placed(info, heard)).toList();
         return new View(clusterName(placed), nodes(placed, known), groups(placed));
     }
 
-    private static Placed placed(JsonNode info, List<Node> heard) {
-        JsonNode cluster = info.path("cluster");
+    private static Placed placed(StreamInfo info, List<Node> heard) {
+        JsonNode cluster = info.cluster();
         // A node that stands alone may say nothing of a cluster: then the stream can only be on it.
         if (!cluster.hasNonNull("leader") && cluster.path("replicas").isEmpty() && heard.size() == 1) {
             cluster = JsonNodeFactory.instance
@@ -113,9 +114,8 @@ public final class Topology {
                     .put("leader", heard.getFirst().name());
         }
         // While it is scaled, it lives on the replicas it had.
-        int replicas = cluster.at("/desired/origin/replicas")
-                .asInt(info.at("/config/num_replicas").asInt(1));
-        return new Placed(info.at("/config/name").asText(), Math.max(1, replicas), cluster.isObject() ? cluster : null);
+        int replicas = cluster.at("/desired/origin/replicas").asInt(info.replicas());
+        return new Placed(info.name(), Math.max(1, replicas), cluster.isObject() ? cluster : null);
     }
 
     /** Null when the streams are in several regions. */

@@ -85,7 +85,7 @@ public class KvChangesResource {
             throw ProblemException.invalidQuery("key", "a key is needed");
         }
         StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV);
-        String prefix = KvForm.keyPrefix(found.info().path("config"));
+        String prefix = KvForm.keyPrefix(found.info().config());
         Browser.Result page = browser.backward(
                 new Browser.Query(
                         account, found.name(), prefix + KvEntries.checked(key), MessageResource.preview(maxPayload)),
@@ -114,7 +114,7 @@ public class KvChangesResource {
             @QueryParam("filter") @Doc("Keys with wildcards; default all.") String filter) {
         String keys = KvEntries.filter(filter);
         StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV);
-        String prefix = KvForm.keyPrefix(found.info().path("config"));
+        String prefix = KvForm.keyPrefix(found.info().config());
         tails.stream(
                 found, prefix + keys, Decoder.NONE, message -> change(prefix, Messages.view(message, Tails.PREVIEW)));
     }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.Configs;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.streams.stream.BucketFields;
 import io.penstock.controlplane.streams.stream.Buckets;
 import io.penstock.controlplane.streams.stream.StreamKind;
@@ -211,7 +212,7 @@ public final class KvForm implements Buckets.Form {
     }
 
     @Override
-    public void describe(JsonNode info, ObjectNode shown) {
-        shown.put("values", info.at("/state/messages").asLong());
+    public void describe(StreamInfo info, ObjectNode shown) {
+        shown.put("values", info.messages());
     }
 }

@@ -292,7 +292,7 @@ public class KvResource {
     }
 
     private static void refuseMirror(StreamAccess.Found found) {
-        if (found.info().at("/config/mirror").isObject()) {
+        if (found.info().isMirror()) {
             throw ProblemException.of(ErrorCode.STATE_CONFLICT, "The bucket mirrors another one. Write to that one.");
         }
     }

@@ -100,8 +100,7 @@ class Publisher {
 
     private boolean isAcknowledged(String account, String subject) {
         try {
-            return jetStream.streamsAsKnown(account, subject).stream()
-                    .anyMatch(info -> !info.at("/config/no_ack").asBoolean());
+            return jetStream.streamsAsKnown(account, subject).stream().anyMatch(info -> !info.noAck());
         } catch (ProblemException refused) {
             // JetStream is off for the account.
             if (Integer.valueOf(10039).equals(refused.params().get("err_code"))) {

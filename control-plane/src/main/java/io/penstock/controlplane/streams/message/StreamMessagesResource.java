@@ -195,7 +195,7 @@ public class StreamMessagesResource {
         // The cursor holds the end too, so that an export of a growing stream ends.
         String[] cursor = window.after() == null ? null : window.after().split(" ", 2);
         long from = cursor == null ? start(query, wanted) : Long.parseLong(cursor[0]);
-        long to = cursor == null ? found.info().at("/state/last_seq").asLong() : Long.parseLong(cursor[1]);
+        long to = cursor == null ? found.info().lastSeq() : Long.parseLong(cursor[1]);
         slots.run(Slots.Kind.EXPORT, org(account), () -> {
             MessageExports.Part part =
                     exports.build(query, new Browser.Range(from, to, rows, Integer.MAX_VALUE), format, cursor == null);

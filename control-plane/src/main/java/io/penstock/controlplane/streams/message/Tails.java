@@ -1,10 +1,10 @@
 package io.penstock.controlplane.streams.message;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.Messaging;
 import io.penstock.controlplane.clients.broker.RawMessage;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.broker.StreamScans;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
@@ -85,7 +85,7 @@ public class Tails {
     public void stream(StreamAccess.Found stream, String subject, Decoder decoder, Function<RawMessage, ?> view) {
         Options options = options(decoder);
         String start = routing.request().getParam("start_seq");
-        long end = stream.info().at("/state/last_seq").asLong() + 1;
+        long end = stream.info().lastSeq() + 1;
         long from =
                 start == null ? end : Math.clamp(MessageResource.number("start_seq", start, 0, Long.MAX_VALUE), 1, end);
         StreamScans.Query query = new StreamScans.Query(
@@ -99,11 +99,11 @@ public class Tails {
     }
 
     private long lastSequence(StreamAccess.Found stream) {
-        JsonNode now = jetStream.stream(stream.account(), stream.name());
-        if (!now.path("created").equals(stream.info().path("created"))) {
+        StreamInfo now = jetStream.stream(stream.account(), stream.name());
+        if (!now.created().equals(stream.info().created())) {
             throw ProblemException.of(ErrorCode.STATE_CONFLICT, "The stream was deleted and created again.");
         }
-        return now.at("/state/last_seq").asLong();
+        return now.lastSeq();
     }
 
     private Options options(Decoder decoder) {

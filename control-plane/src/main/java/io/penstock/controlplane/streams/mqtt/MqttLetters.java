@@ -9,6 +9,7 @@ import io.penstock.controlplane.clients.broker.MqttStorage;
 import io.penstock.controlplane.clients.broker.NatsBroker;
 import io.penstock.controlplane.clients.broker.Parallel;
 import io.penstock.controlplane.clients.broker.RawMessage;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.streams.message.OwnSubjects;
 import io.penstock.controlplane.streams.mqtt.MqttDeadLetterResource.MqttDeadLetter;
@@ -88,7 +89,7 @@ class MqttLetters {
         return Objects.requireNonNullElse(letter.header(header), "");
     }
 
-    private Optional<JsonNode> info(String account) {
+    private Optional<StreamInfo> info(String account) {
         return new MqttStorage(jetStream, account).info(STREAM);
     }
 
@@ -200,8 +201,7 @@ class MqttLetters {
     }
 
     long discardAll(String account, boolean dryRun) {
-        long held =
-                info(account).map(info -> info.at("/state/messages").asLong()).orElse(0L);
+        long held = info(account).map(StreamInfo::messages).orElse(0L);
         if (dryRun || held == 0) {
             return held;
         }

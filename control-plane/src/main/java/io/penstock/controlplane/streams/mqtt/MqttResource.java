@@ -1,10 +1,11 @@
 package io.penstock.controlplane.streams.mqtt;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MqttStorage;
+import io.penstock.controlplane.clients.broker.StreamInfo;
+import io.penstock.controlplane.clients.command.Answer;
 import io.penstock.controlplane.clients.command.Change;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRun;
@@ -14,7 +15,6 @@ import io.penstock.controlplane.platform.api.Endpoint;
 import io.penstock.controlplane.platform.api.Schema;
 import io.penstock.controlplane.platform.api.Tag;
 import io.penstock.controlplane.platform.tenancy.Permission;
-import io.penstock.controlplane.clients.command.Answer;
 import io.penstock.controlplane.platform.web.Body;
 import io.penstock.controlplane.platform.web.Requires;
 import io.penstock.controlplane.tenants.account.AccountAccess;
@@ -112,8 +112,8 @@ public class MqttResource {
     record QueueSettings(long queueMaxBytes, boolean queueSizeIsDefault, String queueDiscard) {
 
         /** The defaults under the account's present limits. A missing queue is assumed to get three replicas. */
-        static QueueSettings defaults(JsonNode queue, AccountLimits account) {
-            int replicas = queue.at("/config/num_replicas").asInt(MqttStreams.MAX_DEFAULT_REPLICAS);
+        static QueueSettings defaults(StreamInfo queue, AccountLimits account) {
+            int replicas = queue.config().path("num_replicas").asInt(MqttStreams.MAX_DEFAULT_REPLICAS);
             boolean tiered = account.tiers() != null;
             AccountLimits.JetStream limits = tiered
                     ? account.tiers()
@@ -126,17 +126,15 @@ public class MqttResource {
             return new QueueSettings(bytes, true, "old");
         }
 
-        static QueueSettings of(JsonNode queue, AccountLimits account) {
-            return queue.isMissingNode()
+        static QueueSettings of(StreamInfo queue, AccountLimits account) {
+            String defaultSize =
+                    queue.metadata().path(MqttStreams.DEFAULT_SIZE_KEY).asText();
+            return queue.json().isMissingNode()
                     ? defaults(queue, account)
                     : new QueueSettings(
-                            queue.at("/config/max_bytes").asLong(),
-                            queue.at("/config/max_bytes")
-                                    .asText()
-                                    .equals(queue.at("/config/metadata")
-                                            .path(MqttStreams.DEFAULT_SIZE_KEY)
-                                            .asText()),
-                            queue.at("/config/discard").asText());
+                            queue.maxBytes(),
+                            queue.config().path("max_bytes").asText().equals(defaultSize),
+                            queue.config().path("discard").asText());
         }
 
         QueueSettings patched(ObjectNode raw, MqttPatch patch, QueueSettings defaults) {
@@ -176,7 +174,7 @@ public class MqttResource {
         MqttPatch patch = body.read();
         AccountLimits limits = requireAccess(account);
         MqttStorage storage = new MqttStorage(jetStream, account);
-        JsonNode queue = info(storage, MqttStreams.QUEUE);
+        StreamInfo queue = info(storage, MqttStreams.QUEUE);
         QueueSettings before = QueueSettings.of(queue, limits);
         Etags.check(ifMatch, before.etag());
         QueueSettings after = before.patched(body.object(), patch, QueueSettings.defaults(queue, limits));
@@ -222,31 +220,31 @@ public class MqttResource {
         return access.require(account, (_, row) -> accounts.limits(row));
     }
 
-    private static Outcome<QueueSettings> plan(JsonNode queue, QueueSettings before, QueueSettings after) {
+    private static Outcome<QueueSettings> plan(StreamInfo queue, QueueSettings before, QueueSettings after) {
         Outcome<QueueSettings> outcome = Outcome.changed(before, after);
-        long excess = queue.at("/state/bytes").asLong() - after.queueMaxBytes();
+        long excess = queue.bytes() - after.queueMaxBytes();
         return excess > 0 && after.queueDiscard().equals("old")
                 ? outcome.affecting(Map.of("bytes", excess)).warning("The oldest queued messages are dropped.")
                 : outcome;
     }
 
     private static MqttStatus status(MqttStorage storage, AccountLimits limits) {
-        JsonNode queue = info(storage, MqttStreams.QUEUE);
+        StreamInfo queue = info(storage, MqttStreams.QUEUE);
         JsonNode counts = storage.counts();
-        JsonNode letters = info(storage, MqttStreams.DEAD_LETTERS).path("state");
+        StreamInfo letters = info(storage, MqttStreams.DEAD_LETTERS);
         QueueSettings settings = QueueSettings.of(queue, limits);
         return new MqttStatus(
-                !queue.isMissingNode(),
+                !queue.json().isMissingNode(),
                 counts.path("sessions").asLong(),
                 counts.path("connected").asLong(),
                 counts.path("shared_groups").asLong(),
                 counts.has("max_sessions") ? counts.get("max_sessions").asLong() : null,
-                queue.at("/state/messages").asLong(),
-                queue.at("/state/bytes").asLong(),
+                queue.messages(),
+                queue.bytes(),
                 counts.at("/retained/messages").asLong(),
                 counts.at("/retained/bytes").asLong(),
-                letters.path("messages").asLong(),
-                letters.path("bytes").asLong(),
+                letters.messages(),
+                letters.bytes(),
                 MqttDeadLetters.maxBytes(QueueSettings.defaults(queue, limits).queueMaxBytes()),
                 MqttDrops.of(counts).stream().filter(drops -> drops.count() > 0).toList(),
                 settings.queueMaxBytes(),
@@ -255,7 +253,7 @@ public class MqttResource {
                 settings.etag());
     }
 
-    private static JsonNode info(MqttStorage storage, String stream) {
-        return storage.info(stream).orElse(MissingNode.getInstance());
+    private static StreamInfo info(MqttStorage storage, String stream) {
+        return storage.info(stream).orElse(StreamInfo.NONE);
     }
 }

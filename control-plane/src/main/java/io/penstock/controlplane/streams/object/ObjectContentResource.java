@@ -1,6 +1,6 @@
 package io.penstock.controlplane.streams.object;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.broker.StreamScans;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Endpoint;
@@ -94,9 +94,8 @@ public class ObjectContentResource {
             @HeaderParam("Repr-Digest") @Doc("`sha-256=:<base64>:`. Content with another digest gets 422.")
                     String digest,
             InputStream content) {
-        JsonNode config =
-                buckets.find(account, bucket, ObjectForm.OBJECTS).info().path("config");
-        if (config.path("sealed").asBoolean() || config.path("mirror").isObject()) {
+        StreamInfo info = buckets.find(account, bucket, ObjectForm.OBJECTS).info();
+        if (info.isSealed() || info.isMirror()) {
             throw ProblemException.of(
                     ErrorCode.STATE_CONFLICT, "The bucket is sealed or a mirror, and takes no objects.");
         }
@@ -145,7 +144,7 @@ public class ObjectContentResource {
         ObjectItems.Stored object = items.get(account, bucket, name);
         ObjectResource.ObjectLink link = ObjectItems.view(object).link();
         if (link == null) {
-            long first = found.info().at("/state/first_seq").asLong();
+            long first = found.info().firstSeq();
             // Clients write the metadata after the last chunk.
             return new ObjectDownload(scans, object.chunks(account, bucket), object, first, object.seq());
         }

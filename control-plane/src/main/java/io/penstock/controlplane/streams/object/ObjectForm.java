@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.Configs;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.streams.stream.BucketFields;
 import io.penstock.controlplane.streams.stream.Buckets;
 import io.penstock.controlplane.streams.stream.StreamKind;
@@ -52,7 +53,7 @@ final class ObjectForm implements Buckets.Form {
     }
 
     @Override
-    public void describe(JsonNode info, ObjectNode shown) {
-        shown.put("sealed", info.at("/config/sealed").asBoolean());
+    public void describe(StreamInfo info, ObjectNode shown) {
+        shown.put("sealed", info.isSealed());
     }
 }

@@ -71,14 +71,13 @@ final class BindingForms {
 
     /** Refuses bindings that the stream cannot have, or that would check nothing. */
     static void requireFit(List<Binding> bindings, SeenStream stream) {
-        JsonNode config = stream.info().path("config");
+        JsonNode config = stream.info().config();
         if (config.path("allow_msg_counter").asBoolean()
                 || config.path("allow_msg_schedules").asBoolean()) {
             throw ProblemException.invalid(
                     "bindings", "a stream that allows counters or schedules cannot have bindings");
         }
-        List<String> subjects =
-                config.path("subjects").valueStream().map(JsonNode::asText).toList();
+        List<String> subjects = stream.info().subjects();
         for (int at = 0; at < bindings.size(); at++) {
             String filter = bindings.get(at).filter();
             if (subjects.stream().noneMatch(subject -> SubjectPatterns.overlap(subject, filter))) {

@@ -167,7 +167,8 @@ public class BindingQueue implements DueHandler {
             String orgId, String account, List<SeenStream> streams, Map<String, Progress> known) {
         return streams.stream()
                 .filter(stream -> stream.differsFrom(known))
-                .map(stream -> request(orgId, account, stream.name(), stream.isMirror()))
+                .map(stream ->
+                        request(orgId, account, stream.name(), stream.info().isMirror()))
                 .toList();
     }
 

@@ -138,11 +138,11 @@ class BindingSync {
         if (row == null) {
             return Optional.empty();
         }
-        if (row.origin != null && stream.replacedItsOrigin()) {
+        if (row.origin != null && stream.info().wasPromoted()) {
             rows.of(account, row.origin).ifPresent(former -> former.standby = true);
         }
         row.origin = stream.origin();
-        row.standby = stream.isMirror();
+        row.standby = stream.info().isMirror();
         if (!stream.created().equals(row.streamCreated)) {
             row.streamCreated = stream.created();
             row.appliedRevision = 0;

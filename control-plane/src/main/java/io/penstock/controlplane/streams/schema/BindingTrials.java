@@ -1,7 +1,7 @@
 package io.penstock.controlplane.streams.schema;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.RawMessage;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.streams.message.Slots;
@@ -55,8 +55,8 @@ class BindingTrials {
         });
     }
 
-    private SchemaBindingsTrial read(Scope caller, Browser.Query query, JsonNode info, CompiledBundle bundle) {
-        Browser.Range range = newest(query, info.path("state"));
+    private SchemaBindingsTrial read(Scope caller, Browser.Query query, StreamInfo info, CompiledBundle bundle) {
+        Browser.Range range = newest(query, info);
         Instant deadline = clock.instant().plus(MAX_TIME);
         Tally tally = new Tally(caller, bundle, deadline);
         Browser.Walk walk = browser.walk(query, range, () -> clock.instant().isAfter(deadline), tally::add);
@@ -67,17 +67,17 @@ class BindingTrials {
         if (tally.unfinished > 0) {
             warnings.add("Messages too large for a trial: " + tally.unfinished + ". The stream checks such messages.");
         }
-        if (info.path("config").hasNonNull("subject_transform")) {
+        if (info.config().hasNonNull("subject_transform")) {
             warnings.add("The trial sees subjects after the stream's transform. Publishes are matched before it.");
         }
         return new SchemaBindingsTrial(tally.examined, tally.checked, tally.violations.reversed(), warnings);
     }
 
-    private Browser.Range newest(Browser.Query query, JsonNode state) {
-        long last = state.path("last_seq").asLong();
-        long first = state.path("first_seq").asLong();
+    private Browser.Range newest(Browser.Query query, StreamInfo info) {
+        long last = info.lastSeq();
+        long first = info.firstSeq();
         long from = Math.max(first, last - MAX_MESSAGES + 1);
-        boolean hasGaps = last > 0 && state.path("messages").asLong() <= last - first;
+        boolean hasGaps = last > 0 && info.messages() <= last - first;
         if (hasGaps) {
             List<Messages.Message> page =
                     browser.backward(query, last + 1, MAX_MESSAGES).messages();

@@ -2,41 +2,32 @@ package io.penstock.controlplane.streams.schema;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.penstock.controlplane.clients.broker.MetadataFlag;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import java.util.Map;
 import java.util.Objects;
 
 /**
  * What the broker says of a stream, as far as its bindings are concerned. Pure.
  *
- * @param info the answer to {@code STREAM.INFO}
  * @param status the answer to {@code STREAM.STATUS}, or a missing node
  */
-public record SeenStream(JsonNode info, JsonNode status) {
-    SeenStream(JsonNode info) {
+public record SeenStream(StreamInfo info, JsonNode status) {
+    SeenStream(StreamInfo info) {
         this(info, MissingNode.getInstance());
     }
 
     String name() {
-        return info.at("/config/name").asText();
+        return info.name();
     }
 
     String created() {
-        return info.path("created").asText();
-    }
-
-    boolean isMirror() {
-        return info.path("config").hasNonNull("mirror");
+        return info.created().asText();
     }
 
     /** The stream of the same account that it mirrors, or null. */
     String origin() {
-        JsonNode mirror = info.at("/config/mirror");
+        JsonNode mirror = info.mirror();
         return mirror.hasNonNull("external") ? null : mirror.path("name").textValue();
-    }
-
-    boolean replacedItsOrigin() {
-        return !isMirror() && info.at("/config/metadata").has(MetadataFlag.PROMOTION_KEY);
     }
 
     /** Whether the reconciler has work to do here, given the account's rows by stream. */

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.streams.stream;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.RawMessage;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.broker.StreamScans;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
@@ -100,12 +100,12 @@ public class Browser {
 
     public Result forward(Query query, long from, int size) {
         long began = System.nanoTime();
-        JsonNode state = state(query);
-        long last = state.path("last_seq").asLong();
+        StreamInfo info = jetStream.stream(query.account(), query.stream());
+        long last = info.lastSeq();
         List<Messages.Message> out = new ArrayList<>();
         Walk walk = walk(
                 query,
-                new Range(Math.max(from, state.path("first_seq").asLong()), last, size, Integer.MAX_VALUE),
+                new Range(Math.max(from, info.firstSeq()), last, size, Integer.MAX_VALUE),
                 () -> isLate(query, began, !out.isEmpty()),
                 message -> out.add(Messages.view(message, query.preview(), query.decoder())) && out.size() < size);
         long remaining = Math.max(0, last - walk.next() + 1);
@@ -115,9 +115,9 @@ public class Browser {
     /** The newest `size` messages before `before`; 0 starts at the end. */
     public Result backward(Query query, long before, int size) {
         long began = System.nanoTime();
-        JsonNode state = state(query);
-        long first = Math.max(1, state.path("first_seq").asLong());
-        long last = state.path("last_seq").asLong();
+        StreamInfo info = jetStream.stream(query.account(), query.stream());
+        long first = Math.max(1, info.firstSeq());
+        long last = info.lastSeq();
         long start = before == 0 ? last : Math.min(last, before - 1);
         int most = Math.max(4 * size, 200);
         List<Messages.Message> out = new ArrayList<>();
@@ -193,9 +193,5 @@ public class Browser {
     private static boolean isLate(Query query, long began, boolean found) {
         Duration limit = !query.searches() ? PAGE_TIME : found ? FOUND_TIME : SEARCH_TIME;
         return System.nanoTime() - began > limit.toNanos();
-    }
-
-    private JsonNode state(Query query) {
-        return jetStream.stream(query.account(), query.stream()).path("state");
     }
 }

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
-import io.penstock.controlplane.clients.broker.StreamPlace;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.clients.command.Commands;
 import io.penstock.controlplane.clients.command.DryRun;
@@ -67,7 +67,7 @@ public class Buckets {
         ObjectNode settings(JsonNode config);
 
         /** Counts that go with it. */
-        void describe(JsonNode info, ObjectNode shown);
+        void describe(StreamInfo info, ObjectNode shown);
     }
 
     public Paging.Page<ObjectNode> list(String account, Form form, boolean allowStale, UriInfo uri) {
@@ -117,14 +117,13 @@ public class Buckets {
         StreamAccess.Found current = find(account, bucket, form);
         ObjectNode before = view(form, current);
         Etags.require(ifMatch, before.path("etag").asText());
-        ObjectNode patch = form.patch(current.info().path("config"), settings);
+        ObjectNode patch = form.patch(current.info().config(), settings);
         ObjectNode config = streams.edited(current, patch, protection);
         return commands.of(() -> view(form, streams.update(current, form.kind(), config)))
                 .plan(() -> {
                     StreamAccess.Found after = streams.tryUpdate(current, config);
                     ObjectNode out = json.valueToTree(changed(before, view(form, after)));
-                    return out.set(
-                            "impact", removals.impact(current, after.info().path("config")));
+                    return out.set("impact", removals.impact(current, after.info()));
                 })
                 .ok();
     }
@@ -154,27 +153,27 @@ public class Buckets {
     }
 
     private static ObjectNode view(Form form, StreamAccess.Found found) {
-        JsonNode info = found.info();
+        StreamInfo info = found.info();
         ObjectNode out = NODES.objectNode();
         out.put("account_id", found.account());
         out.put("name", form.kind().name(found.name()));
         out.put("stream_name", found.name());
-        out.setAll(form.codec().toApi(form.settings(info.path("config"))));
+        out.setAll(form.codec().toApi(form.settings(info.config())));
         out.put("deletion_protection", found.deletionProtection());
         form.describe(info, out);
-        out.put("bytes", info.at("/state/bytes").asLong());
-        out.set("created_at", Views.time(info.path("created")));
-        out.set("cluster", Views.cluster(info.get("cluster")));
-        out.put("region", StreamPlace.region(info).orElse(null));
+        out.put("bytes", info.bytes());
+        out.set("created_at", Views.time(info.created()));
+        out.set("cluster", Views.cluster(info.cluster()));
+        out.put("region", info.region().orElse(null));
         out.put("etag", found.etag());
         return out;
     }
 
-    private static DryRun deletionImpact(JsonNode info, Instant restorableUntil) {
+    private static DryRun deletionImpact(StreamInfo info, Instant restorableUntil) {
         Map<String, Object> affected = Map.of(
-                "messages", info.at("/state/messages").asText("0"),
-                "bytes", info.at("/state/bytes").asLong(),
-                "consumers", info.at("/state/consumer_count").asLong());
+                "messages", info.state().path("messages").asText("0"),
+                "bytes", info.bytes(),
+                "consumers", info.consumerCount());
         return new DryRun(true, NODES.arrayNode(), affected, List.of(), restorableUntil);
     }
 

@@ -43,9 +43,8 @@ public class ExternalSources {
     public List<StreamAccess.Found> copying(String account, Set<String> prefixes) {
         return access.list(account, null, StreamKind.STREAM, Permission.STREAMS_READ, true).stream()
                 .filter(found -> prefixes.stream()
-                        .anyMatch(prefix -> origins(found.info().path("config"), prefix)
-                                .findAny()
-                                .isPresent()))
+                        .anyMatch(prefix ->
+                                origins(found.info().config(), prefix).findAny().isPresent()))
                 .toList();
     }
 
@@ -88,7 +87,7 @@ public class ExternalSources {
                 hasPrefix(source, prefix) && origins.test(source.path("name").asText());
         List<StreamAccess.Found> changed = copying(account, Set.of(prefix)).stream()
                 .filter(found ->
-                        found.info().at("/config/sources").valueStream().anyMatch(going))
+                        found.info().config().path("sources").valueStream().anyMatch(going))
                 .toList();
         for (StreamAccess.Found listed : changed) {
             StreamAccess.Found current = access.find(account, listed.name(), Permission.STREAMS_WRITE);
@@ -104,7 +103,7 @@ public class ExternalSources {
     }
 
     private static ObjectNode configOf(StreamAccess.Found found) {
-        ObjectNode config = found.info().path("config").deepCopy();
+        ObjectNode config = found.info().config().deepCopy();
         return MetadataFlag.DELETION_PROTECTION.set(config, found.deletionProtection());
     }
 }

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.streams.stream;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.platform.task.DueHandler;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
@@ -49,14 +49,15 @@ class ProtectionBackfill implements DueHandler {
     }
 
     private void protect(DueTasks.Task task, String name) {
-        JsonNode info = jetStream.stream(task.accountId(), name);
-        JsonNode config = info.path("config");
+        StreamInfo info = jetStream.stream(task.accountId(), name);
         boolean wanted = tenancy.runAs(task.orgId(), scope -> records.find(task.accountId(), name))
                 .filter(record -> record.deletionProtection() || record.deleted(info))
                 .isPresent();
-        if (wanted && !MetadataFlag.DELETION_PROTECTION.isSet(config)) {
+        if (wanted && !MetadataFlag.DELETION_PROTECTION.isSet(info.config())) {
             jetStream.ensure(
-                    task.accountId(), "STREAM.UPDATE." + name, MetadataFlag.DELETION_PROTECTION.set(config, true));
+                    task.accountId(),
+                    "STREAM.UPDATE." + name,
+                    MetadataFlag.DELETION_PROTECTION.set(info.config(), true));
         }
     }
 }

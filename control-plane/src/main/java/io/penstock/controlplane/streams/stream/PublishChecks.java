@@ -1,7 +1,7 @@
 package io.penstock.controlplane.streams.stream;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.command.DryRun;
 import io.penstock.controlplane.tenants.account.AccountAccess;
 import io.penstock.controlplane.tenants.account.AccountViews;
@@ -39,7 +39,7 @@ public class PublishChecks {
         }
         try {
             jetStream.streamsAsKnown(account, subject).stream()
-                    .filter(info -> !info.at("/config/no_ack").asBoolean())
+                    .filter(info -> !info.noAck())
                     .forEach(info -> requireAcceptedBy(info, bytes));
         } catch (ProblemException refused) {
             if (!Integer.valueOf(JETSTREAM_OFF).equals(refused.params().get("err_code"))) {
@@ -48,11 +48,11 @@ public class PublishChecks {
         }
     }
 
-    public static void requireAcceptedBy(JsonNode stream, long bytes) {
-        if (stream.at("/config/sealed").asBoolean()) {
+    public static void requireAcceptedBy(StreamInfo stream, long bytes) {
+        if (stream.isSealed()) {
             throw refusal("the stream has sealed set");
         }
-        long limit = stream.at("/config/max_msg_size").asLong();
+        long limit = stream.config().path("max_msg_size").asLong();
         if (limit > 0 && bytes > limit) {
             throw refusal("the payload has " + bytes + " bytes, and the stream's max_msg_size is " + limit);
         }

@@ -14,7 +14,7 @@ public final class Publishing {
 
     /** 409 unless the stream has the switch, such as {@code allow_msg_counter}. */
     public static void requireSwitch(StreamAccess.Found stream, String name) {
-        if (!stream.info().path("config").path(name).asBoolean()) {
+        if (!stream.info().config().path(name).asBoolean()) {
             throw ProblemException.of(ErrorCode.STATE_CONFLICT, "The stream does not have " + name + " set.");
         }
     }
@@ -24,9 +24,11 @@ public final class Publishing {
         requireLiteral(field, subject);
         if (!stream.takes(subject)) {
             throw invalid(
-                    field, "within", "the stream takes only " + stream.info().at("/config/subjects"));
+                    field,
+                    "within",
+                    "the stream takes only " + stream.info().config().path("subjects"));
         }
-        if (stream.info().at("/config/no_ack").asBoolean()) {
+        if (stream.info().noAck()) {
             throw ProblemException.of(
                     ErrorCode.STATE_CONFLICT, "The stream has no_ack set, so the result could not be known.");
         }

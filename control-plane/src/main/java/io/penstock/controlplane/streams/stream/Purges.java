@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.platform.api.Doc;
 import io.penstock.controlplane.platform.api.Schema;
@@ -101,9 +102,8 @@ public class Purges {
         if (form.seq() != null) {
             query.put("deleted_details", true);
         }
-        JsonNode info = jetStream.stream(account, stream, query);
+        StreamInfo info = jetStream.stream(account, stream, query);
         StreamForms.requireAllowed(info, "deny_purge");
-        JsonNode state = info.path("state");
         if (form.subject() != null) {
             if (form.seq() != null) {
                 return new WouldPurge(null, null);
@@ -113,29 +113,27 @@ public class Purges {
             return new WouldPurge(matching.isEmpty() ? null : Long.toString(kept(matching.getAsLong(), form)), null);
         }
         if (form.seq() != null) {
-            return new WouldPurge(Long.toString(before(state, Long.parseUnsignedLong(form.seq()))), null);
+            return new WouldPurge(Long.toString(before(info, Long.parseUnsignedLong(form.seq()))), null);
         }
-        long messages = state.path("messages").asLong();
+        long messages = info.messages();
         long purged = kept(messages, form);
-        return new WouldPurge(
-                Long.toString(purged), purged == messages ? state.path("bytes").asLong() : null);
+        return new WouldPurge(Long.toString(purged), purged == messages ? info.bytes() : null);
     }
 
     private static long kept(long messages, PurgeRequest form) {
         return form.keep() == null ? messages : Math.max(0, messages - Long.parseUnsignedLong(form.keep()));
     }
 
-    static long before(JsonNode state, long seq) {
-        long first = state.path("first_seq").asLong();
-        long last = state.path("last_seq").asLong();
-        if (seq <= first || state.path("messages").asLong() == 0) {
+    static long before(StreamInfo info, long seq) {
+        long first = info.firstSeq();
+        if (seq <= first || info.messages() == 0) {
             return 0;
         }
-        if (seq > last) {
-            return state.path("messages").asLong();
+        if (seq > info.lastSeq()) {
+            return info.messages();
         }
         long deleted = 0;
-        for (JsonNode gap : state.path("deleted")) {
+        for (JsonNode gap : info.state().path("deleted")) {
             deleted += gap.asLong() < seq ? 1 : 0;
         }
         return seq - first - deleted;

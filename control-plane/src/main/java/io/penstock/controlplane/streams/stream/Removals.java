@@ -1,9 +1,10 @@
 package io.penstock.controlplane.streams.stream;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.JetStream;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.platform.web.SubjectPatterns;
 import io.penstock.controlplane.streams.stream.StreamAccess.Found;
@@ -50,63 +51,47 @@ public class Removals {
     }
 
     /** The `impact` of the dry run of a stream's update. */
-    ObjectNode impact(Found stream, JsonNode next) {
-        JsonNode state = stream.info().path("state");
-        long messages = state.path("messages").asLong();
-        boolean nothing = messages == 0 || next.equals(stream.info().path("config"));
-        return impact(
-                state,
-                nothing
-                        ? Count.NONE
-                        : count(stream, next, messages, state.path("bytes").asLong()));
+    ObjectNode impact(Found stream, StreamInfo next) {
+        long messages = stream.info().messages();
+        boolean nothing = messages == 0 || next.config().equals(stream.info().config());
+        return impact(stream.info(), nothing ? Count.NONE : count(stream, next, messages));
     }
 
     /** The `impact` of deleting a consumer: an interest stream loses what only this consumer still needs. */
-    public ObjectNode ofConsumerDeletion(String account, JsonNode consumer) {
+    public ObjectNode ofConsumerDeletion(String account, ConsumerInfo consumer) {
         return ofConsumer(account, consumer, List.of());
     }
 
     /** The `impact` of a consumer's new configuration: an interest stream loses what its filter no longer matches. */
-    public ObjectNode ofConsumerUpdate(String account, JsonNode consumer, JsonNode next) {
-        List<String> filters = filters(next);
-        boolean narrower = filters(consumer.path("config")).stream()
+    public ObjectNode ofConsumerUpdate(String account, ConsumerInfo consumer, ConsumerInfo next) {
+        List<String> filters = next.subjects();
+        boolean narrower = consumer.subjects().stream()
                 .anyMatch(old -> filters.stream().noneMatch(filter -> SubjectPatterns.isWithin(old, filter)));
-        return narrower ? ofConsumer(account, consumer, filters) : impact(NODES.objectNode(), Count.NONE);
+        return narrower ? ofConsumer(account, consumer, filters) : impact(StreamInfo.NONE, Count.NONE);
     }
 
-    private static List<String> filters(JsonNode config) {
-        List<String> many = config.path("filter_subjects")
-                .valueStream()
-                .map(JsonNode::asText)
-                .toList();
-        String one = config.path("filter_subject").asText();
-        return many.isEmpty() ? List.of(one.isEmpty() ? ">" : one) : many;
-    }
-
-    private ObjectNode ofConsumer(String account, JsonNode consumer, List<String> filters) {
-        String stream = consumer.path("stream_name").asText();
-        JsonNode info = jetStream.stream(account, stream);
-        JsonNode state = info.path("state");
-        if (!"interest".equals(info.at("/config/retention").asText())) {
-            return impact(state, Count.NONE);
+    private ObjectNode ofConsumer(String account, ConsumerInfo consumer, List<String> filters) {
+        String stream = consumer.stream();
+        StreamInfo info = jetStream.stream(account, stream);
+        if (!"interest".equals(info.retention())) {
+            return impact(info, Count.NONE);
         }
-        long messages = state.path("messages").asLong();
+        long messages = info.messages();
         List<Long> others = jetStream.consumers(account, stream).stream()
-                .filter(other -> !other.path("name").equals(consumer.path("name")))
-                .map(Removals::needed)
+                .filter(other -> !other.name().equals(consumer.name()))
+                .map(ConsumerInfo::unprocessed)
                 .filter(count -> count > 0)
                 .toList();
         long unneeded =
                 Math.max(0, messages - others.stream().max(Long::compare).orElse(0L));
         if (filters.isEmpty()) {
-            long most = Math.min(unneeded, others.isEmpty() ? messages : needed(consumer));
-            return impact(state, new Count(most, others.size() <= 1 || most == 0));
+            long most = Math.min(unneeded, others.isEmpty() ? messages : consumer.unprocessed());
+            return impact(info, new Count(most, others.size() <= 1 || most == 0));
         }
-        OptionalLong unmatched = state.path("num_subjects").asLong() <= MOST_FETCHED
-                ? unmatched(account, stream, filters)
-                : OptionalLong.empty();
-        long most = Math.min(unmatched.orElse(messages), Math.min(unneeded, needed(consumer)));
-        return impact(state, new Count(most, (unmatched.isPresent() && others.isEmpty()) || most == 0));
+        OptionalLong unmatched =
+                info.numSubjects() <= MOST_FETCHED ? unmatched(account, stream, filters) : OptionalLong.empty();
+        long most = Math.min(unmatched.orElse(messages), Math.min(unneeded, consumer.unprocessed()));
+        return impact(info, new Count(most, (unmatched.isPresent() && others.isEmpty()) || most == 0));
     }
 
     private OptionalLong unmatched(String account, String stream, List<String> filters) {
@@ -117,15 +102,9 @@ public class Removals {
                         : held.messages());
     }
 
-    /** Messages that the consumer still has to get or acknowledge. */
-    private static long needed(JsonNode consumer) {
-        return consumer.path("num_pending").asLong()
-                + consumer.path("num_ack_pending").asLong();
-    }
-
-    private static ObjectNode impact(JsonNode state, Count count) {
-        long messages = state.path("messages").asLong();
-        long bytes = state.path("bytes").asLong();
+    private static ObjectNode impact(StreamInfo info, Count count) {
+        long messages = info.messages();
+        long bytes = info.bytes();
         long removed = Math.min(messages, count.messages());
         ObjectNode impact = NODES.objectNode();
         impact.putObject("removes")
@@ -135,7 +114,7 @@ public class Removals {
         return impact;
     }
 
-    private Count count(Found stream, JsonNode next, long messages, long bytes) {
+    private Count count(Found stream, StreamInfo next, long messages) {
         Count unwanted = withoutInterest(stream, next, messages);
         if (unwanted.exact() && unwanted.messages() == messages) {
             return unwanted;
@@ -143,8 +122,9 @@ public class Removals {
         Count perSubject = overSubjectLimit(stream, next, messages);
         Count overLimits = Count.NONE;
         // With `discard: new` the broker refuses new messages and keeps those that it has.
-        if (!"new".equals(next.path("discard").asText())) {
-            overLimits = overCount(next, messages).longer(overSize(next, messages, bytes));
+        if (!next.discardsNew()) {
+            overLimits = overCount(next, messages)
+                    .longer(overSize(next, messages, stream.info().bytes()));
         }
         Count tooOld = tooOld(stream, next, messages);
         // The limits of the whole stream remove only what the limit per subject leaves above them.
@@ -152,25 +132,25 @@ public class Removals {
         return (perSubject.messages() == 0 ? limited.longer(tooOld) : limited.beside(tooOld)).beside(unwanted);
     }
 
-    private static Count overCount(JsonNode next, long messages) {
-        long limit = next.path("max_msgs").asLong();
+    private static Count overCount(StreamInfo next, long messages) {
+        long limit = next.config().path("max_msgs").asLong();
         return limit > 0 && messages > limit ? new Count(messages - limit, true) : Count.NONE;
     }
 
-    private static Count overSize(JsonNode next, long messages, long bytes) {
-        long limit = next.path("max_bytes").asLong();
+    private static Count overSize(StreamInfo next, long messages, long bytes) {
+        long limit = next.maxBytes();
         if (limit <= 0 || bytes <= limit) {
             return Count.NONE;
         }
         return new Count((long) Math.ceil((double) (bytes - limit) * messages / bytes), false);
     }
 
-    private Count overSubjectLimit(Found stream, JsonNode next, long messages) {
-        long limit = next.path("max_msgs_per_subject").asLong();
-        if (!isLower(limit, stream.info().at("/config/max_msgs_per_subject").asLong())) {
+    private Count overSubjectLimit(Found stream, StreamInfo next, long messages) {
+        long limit = next.config().path("max_msgs_per_subject").asLong();
+        if (!isLower(limit, stream.info().config().path("max_msgs_per_subject").asLong())) {
             return Count.NONE;
         }
-        long count = stream.info().at("/state/num_subjects").asLong();
+        long count = stream.info().numSubjects();
         OptionalLong over = count > MOST_FETCHED
                 ? OptionalLong.empty()
                 : subjects.sum(
@@ -184,9 +164,9 @@ public class Removals {
         return new Count(over.getAsLong(), true);
     }
 
-    private Count tooOld(Found stream, JsonNode next, long messages) {
-        long age = next.path("max_age").asLong();
-        if (!isLower(age, stream.info().at("/config/max_age").asLong())) {
+    private Count tooOld(Found stream, StreamInfo next, long messages) {
+        long age = next.maxAgeNanos();
+        if (!isLower(age, stream.info().maxAgeNanos())) {
             return Count.NONE;
         }
         Instant horizon = clock.instant().minusNanos(age);
@@ -199,35 +179,33 @@ public class Removals {
                 .map(kept -> before(stream, kept.path("seq").asLong()))
                 .orElse(new Count(messages, true));
         // A message with `Nats-TTL: never` outlives the age limit.
-        boolean exceptions = old.messages() > 0 && next.path("allow_msg_ttl").asBoolean();
+        boolean exceptions =
+                old.messages() > 0 && next.config().path("allow_msg_ttl").asBoolean();
         return new Count(old.messages(), old.exact() && !exceptions);
     }
 
     private Count before(Found stream, long sequence) {
-        JsonNode state = stream.info().path("state");
-        long span = sequence - state.path("first_seq").asLong();
-        long deleted = state.path("num_deleted").asLong();
+        long span = sequence - stream.info().firstSeq();
+        long deleted = stream.info().state().path("num_deleted").asLong();
         if (span <= 0 || deleted == 0) {
             return new Count(Math.max(0, span), true);
         }
         if (deleted > MOST_FETCHED) {
-            long messages = state.path("messages").asLong();
+            long messages = stream.info().messages();
             return new Count((long) Math.ceil((double) span * messages / (messages + deleted)), false);
         }
         ObjectNode query = NODES.objectNode().put("deleted_details", true);
-        JsonNode detailed =
-                jetStream.stream(stream.account(), stream.name(), query).path("state");
-        return new Count(Purges.before(detailed, sequence), true);
+        return new Count(Purges.before(jetStream.stream(stream.account(), stream.name(), query), sequence), true);
     }
 
     /** A stream that changes to interest retention loses what no consumer still has to get or acknowledge. */
-    private Count withoutInterest(Found stream, JsonNode next, long messages) {
-        if (!"interest".equals(next.path("retention").asText())
-                || "interest".equals(stream.info().at("/config/retention").asText())) {
+    private Count withoutInterest(Found stream, StreamInfo next, long messages) {
+        if (!"interest".equals(next.retention())
+                || "interest".equals(stream.info().retention())) {
             return Count.NONE;
         }
         List<Long> wanted = jetStream.consumers(stream.account(), stream.name()).stream()
-                .map(Removals::needed)
+                .map(ConsumerInfo::unprocessed)
                 .filter(count -> count > 0)
                 .toList();
         long most = Math.max(0, messages - wanted.stream().max(Long::compare).orElse(0L));

@@ -1,10 +1,9 @@
 package io.penstock.controlplane.streams.stream;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
-import io.penstock.controlplane.clients.broker.StreamPlace;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.clients.region.Region;
 import io.penstock.controlplane.clients.region.RegionHealth;
@@ -62,22 +61,20 @@ public class StreamAccess {
     }
 
     /** A living stream. */
-    public record Found(String account, JsonNode info, boolean deletionProtection) {
+    public record Found(String account, StreamInfo info, boolean deletionProtection) {
         /** A client may have set the protection in the metadata when it made the stream. */
         public Found {
-            deletionProtection = deletionProtection || MetadataFlag.DELETION_PROTECTION.isSet(info.path("config"));
+            deletionProtection = deletionProtection || MetadataFlag.DELETION_PROTECTION.isSet(info.config());
         }
 
         public String name() {
-            return info.at("/config/name").asText();
+            return info.name();
         }
 
         /** Whether the stream stores what is published on this subject. */
         public boolean takes(String subject) {
             return SubjectPatterns.isPattern(subject)
-                    && info.at("/config/subjects")
-                            .valueStream()
-                            .anyMatch(own -> SubjectPatterns.isWithin(subject, own.asText()));
+                    && info.subjects().stream().anyMatch(own -> SubjectPatterns.isWithin(subject, own));
         }
 
         String etag() {
@@ -120,11 +117,11 @@ public class StreamAccess {
 
     private Found find(String account, String stream, String region, Permission permission) {
         Found found = ask(account, stream, permission, api(account, region, permission)::stream);
-        List<String> others = StreamPlace.namesakes(found.info());
+        List<String> others = found.info().namesakes();
         if (region == null && permission.changes() && !others.isEmpty()) {
             throw ProblemException.of(
                     ErrorCode.STATE_CONFLICT,
-                    "Regions " + StreamPlace.region(found.info()).orElse("") + " and " + String.join(", ", others)
+                    "Regions " + found.info().region().orElse("") + " and " + String.join(", ", others)
                             + " each have a stream of this name, made while they were cut off. Delete one of them with"
                             + " ?region=NAME&permanent=true first.");
         }
@@ -162,11 +159,12 @@ public class StreamAccess {
         return ask(account, stream, permission, api(account, region, permission)::streamAsKnown);
     }
 
-    private Found ask(String account, String stream, Permission permission, BiFunction<String, String, JsonNode> call) {
+    private Found ask(
+            String account, String stream, Permission permission, BiFunction<String, String, StreamInfo> call) {
         String name = checked(stream);
         Optional<StreamRecord> record =
                 access.require(account, permission, (scope, row) -> records.find(account, name));
-        JsonNode info = call.apply(account, name);
+        StreamInfo info = call.apply(account, name);
         record.filter(one -> one.deleted(info)).ifPresent(one -> {
             throw gone(one);
         });
@@ -188,7 +186,7 @@ public class StreamAccess {
     StreamRecord deleted(String account, String stream) {
         String name = checked(stream);
         Optional<StreamRecord> record = access.require(account, (scope, row) -> records.find(account, name));
-        JsonNode info = jetStream.stream(account, name);
+        StreamInfo info = jetStream.stream(account, name);
         return record.filter(one -> one.deleted(info))
                 .orElseThrow(() -> ProblemException.of(ErrorCode.STATE_CONFLICT, "It is not deleted."));
     }
@@ -238,13 +236,11 @@ public class StreamAccess {
             throw RegionHealth.away(all.missingRegions(), "Try again when it is back.");
         }
         List<Found> found = all.streams().stream()
-                .filter(info -> kind.holds(info.at("/config/name").asText()))
-                .filter(info -> {
-                    StreamRecord record = known.get(info.at("/config/name").asText());
-                    return record == null || !record.deleted(info);
-                })
+                .filter(info -> kind.holds(info.name()))
+                .filter(info -> !known.containsKey(info.name())
+                        || !known.get(info.name()).deleted(info))
                 .map(info -> {
-                    StreamRecord record = known.get(info.at("/config/name").asText());
+                    StreamRecord record = known.get(info.name());
                     return new Found(account, info, record != null && record.deletionProtection());
                 })
                 .sorted(Comparator.comparing(Found::name))

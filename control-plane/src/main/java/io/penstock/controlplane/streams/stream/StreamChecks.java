@@ -2,8 +2,9 @@ package io.penstock.controlplane.streams.stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.ArchiveSetting;
 import io.penstock.controlplane.clients.broker.JetStream;
-import io.penstock.controlplane.clients.broker.StreamSize;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -43,7 +44,7 @@ class StreamChecks {
      * A new stream in the place of a deleted one. The broker still has the deleted one, so it is asked under another name, and a
      * refusal for something that the deleted one gives back does not count.
      */
-    JsonNode replace(String account, ObjectNode config, JsonNode deleted) {
+    JsonNode replace(String account, ObjectNode config, StreamInfo deleted) {
         String name = config.path("name").asText();
         ObjectNode renamed = config.deepCopy().put("name", UUID.randomUUID().toString());
         try {
@@ -57,9 +58,9 @@ class StreamChecks {
         }
     }
 
-    private static boolean givesBack(JsonNode deleted, JsonNode wanted, int code, ProblemException refused) {
+    private static boolean givesBack(StreamInfo deleted, JsonNode wanted, int code, ProblemException refused) {
         if (NO_SPACE.contains(code)) {
-            return StreamSize.of(deleted).taken() >= StreamSize.reserved(wanted);
+            return deleted.takenBytes() >= ArchiveSetting.reserved(wanted);
         }
         // A sealed stream keeps its subjects while it is deleted.
         return code == TOO_MANY_STREAMS || (code == OVERLAP && !refused.params().containsKey("streams"));

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ArchiveSetting;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.platform.web.Names;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
@@ -59,9 +60,9 @@ public final class StreamForms {
     }
 
     /** Refuses, for a dry run, what the broker refuses on a sealed stream or one with the flag `deny`. */
-    public static void requireAllowed(JsonNode info, String deny) {
+    public static void requireAllowed(StreamInfo info, String deny) {
         for (String flag : List.of("sealed", deny)) {
-            if (info.path("config").path(flag).asBoolean()) {
+            if (info.config().path(flag).asBoolean()) {
                 throw ProblemException.of(
                         ErrorCode.BROKER_REJECTED, "The broker would refuse: the stream has " + flag + " set.");
             }

@@ -1,6 +1,6 @@
 package io.penstock.controlplane.streams.stream;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import java.time.Instant;
 
 /**
@@ -19,7 +19,7 @@ public record StreamRecord(
         Instant purgeAt) {
 
     /** Whether this deleted stream is the one that the broker has now, and not another one made since under its name. */
-    boolean deleted(JsonNode info) {
-        return deletedAt != null && info.path("created").asText().equals(created);
+    boolean deleted(StreamInfo info) {
+        return deletedAt != null && info.created().asText().equals(created);
     }
 }

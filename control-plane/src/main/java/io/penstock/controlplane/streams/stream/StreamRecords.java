@@ -1,6 +1,6 @@
 package io.penstock.controlplane.streams.stream;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.support.sql.Sql;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -33,10 +33,10 @@ public class StreamRecords {
     }
 
     /** Tells by a stream's info whether it is deleted and only kept to be restored. */
-    public Predicate<JsonNode> deletedIn(String account) {
+    public Predicate<StreamInfo> deletedIn(String account) {
         Map<String, StreamRecord> known = ofAccount(account);
         return info -> {
-            StreamRecord record = known.get(info.at("/config/name").asText());
+            StreamRecord record = known.get(info.name());
             return record != null && record.deleted(info);
         };
     }

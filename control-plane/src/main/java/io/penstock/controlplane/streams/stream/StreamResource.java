@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.clients.broker.ArchiveSetting;
 import io.penstock.controlplane.clients.broker.Configs;
 import io.penstock.controlplane.clients.broker.Statuses;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.broker.StreamSubjects;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.clients.command.Commands;
@@ -192,13 +193,13 @@ public class StreamResource {
         ObjectNode patch = Configs.STREAM.toBroker(given);
         StreamAccess.Found current = access.findIn(account, stream, region);
         Etags.require(ifMatch, current.etag());
-        ArchiveSetting.keepIn(patch, current.info().path("config"));
+        ArchiveSetting.keepIn(patch, current.info().config());
         ObjectNode config = streams.edited(current, patch, protection);
         return commands.of(() -> StreamAccess.view(streams.update(current, StreamKind.STREAM, config)))
                 .plan(() -> {
                     StreamAccess.Found after = streams.tryUpdate(current, config);
-                    JsonNode next = after.info().path("config");
-                    return plan(after, Streams.changes(current, next)).set("impact", removals.impact(current, next));
+                    return plan(after, Streams.changes(current, after.info().config()))
+                            .set("impact", removals.impact(current, after.info()));
                 })
                 .ok();
     }
@@ -285,7 +286,7 @@ public class StreamResource {
         Statuses.addTo(rows, row -> statuses.stream(account, row.path("name").asText()));
     }
 
-    private static ObjectNode deletionImpact(JsonNode info, Instant restorableUntil) {
+    private static ObjectNode deletionImpact(StreamInfo info, Instant restorableUntil) {
         ObjectNode out = NODES.objectNode();
         out.set("affected", Streams.affected(info));
         return out.put("restorable_until", restorableUntil == null ? null : ApiJson.format(restorableUntil));
@@ -296,7 +297,7 @@ public class StreamResource {
         out.put("valid", true);
         out.set("stream", StreamAccess.view(after));
         out.set("changes", changes);
-        out.set("affected", Streams.affected(NODES.objectNode()));
+        out.set("affected", Streams.affected(StreamInfo.NONE));
         return out;
     }
 }

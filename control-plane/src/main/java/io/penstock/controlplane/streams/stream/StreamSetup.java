@@ -32,7 +32,7 @@ public class StreamSetup {
 
     public void addSubject(String account, String stream, String subject, boolean dryRun) {
         StreamAccess.Found current = access.find(account, stream, Permission.STREAMS_WRITE);
-        ObjectNode config = current.info().path("config").deepCopy();
+        ObjectNode config = current.info().config().deepCopy();
         config.withArrayProperty("subjects").add(subject);
         config = MetadataFlag.DELETION_PROTECTION.set(config, current.deletionProtection());
         if (dryRun) {

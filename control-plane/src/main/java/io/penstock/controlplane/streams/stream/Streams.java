@@ -7,7 +7,7 @@ import io.penstock.controlplane.clients.broker.ArchiveSetting;
 import io.penstock.controlplane.clients.broker.ConfigCodec;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
-import io.penstock.controlplane.clients.broker.StreamPlace;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.clients.command.Change;
 import io.penstock.controlplane.clients.command.Commands;
@@ -129,7 +129,7 @@ public class Streams {
                     }
                 });
         opened.fire(new StreamOpened(account, wanted.name(), true));
-        return new Found(account, info, wanted.deletionProtection());
+        return new Found(account, new StreamInfo(info), wanted.deletionProtection());
     }
 
     /** The stream as {@link #create} would make it, or the refusal that it would get. */
@@ -141,12 +141,12 @@ public class Streams {
         ObjectNode info = NODES.objectNode();
         info.set("config", config);
         info.put("created", clock.instant().toString());
-        return new Found(account, info, wanted.deletionProtection());
+        return new Found(account, new StreamInfo(info), wanted.deletionProtection());
     }
 
     /** Refuses a name that is taken, by a deleted stream too unless that is to be replaced. Returns the one to replace. */
     private Optional<StreamRecord> toReplace(String account, StreamAccess.CreationContext context, NewStream wanted) {
-        JsonNode there;
+        StreamInfo there;
         try {
             there = jetStream.stream(account, wanted.name());
         } catch (ProblemException absent) {
@@ -157,7 +157,7 @@ public class Streams {
         }
         StreamRecord deleted =
                 context.record().filter(one -> one.deleted(there)).orElse(null);
-        if (deleted == null && Views.madeSince(there, wanted.earlier())) {
+        if (deleted == null && Views.madeSince(there.created(), wanted.earlier())) {
             return Optional.empty();
         }
         if (deleted == null) {
@@ -178,9 +178,9 @@ public class Streams {
 
     /** The broker's configuration after a merge patch. `deletionProtection` null leaves it. */
     ObjectNode edited(Found current, ObjectNode patch, Boolean deletionProtection) {
-        JsonNode before = current.info().path("config");
-        ObjectNode config = MetadataFlag.SINGLE_REPLICA.set(
-                merged(current.info(), patch), MetadataFlag.SINGLE_REPLICA.isSet(before));
+        JsonNode before = current.info().config();
+        ObjectNode config =
+                MetadataFlag.SINGLE_REPLICA.set(merged(before, patch), MetadataFlag.SINGLE_REPLICA.isSet(before));
         JsonNode replicas = patch.path("num_replicas");
         if (!replicas.isMissingNode() && !ConfigCodec.same(replicas, before.get("num_replicas"))) {
             config = access.creationContext(current.account(), current.name())
@@ -194,20 +194,20 @@ public class Streams {
     /** Stores a configuration that {@link #edited} gave. */
     Found update(Found current, StreamKind kind, ObjectNode config) {
         boolean protection = MetadataFlag.DELETION_PROTECTION.isSet(config);
-        boolean same = config.equals(current.info().path("config"));
+        boolean same = config.equals(current.info().config());
         if (same && protection == current.deletionProtection()) {
             return current;
         }
         String account = current.account();
         String name = current.name();
-        boolean promotion = isPromotion(current.info().path("config"), config);
+        boolean promotion = isPromotion(current.info().config(), config);
         Supplier<JsonNode> update = () -> audit.around(
                 account,
                 kind.noun() + (promotion ? ".promoted" : ".updated"),
                 kind.path(account, name),
                 Map.of("changes", changes(current, config), "deletion_protection", protection),
                 () -> same
-                        ? current.info()
+                        ? current.info().json()
                         : jetStream.of(current.info()).ensure(account, "STREAM.UPDATE." + name, config),
                 (scope, updated) -> {
                     if (protection != current.deletionProtection()) {
@@ -215,21 +215,21 @@ public class Streams {
                     }
                 });
         JsonNode info = promotion ? StreamOpened.aroundPromotion(opened, account, name, update) : update.get();
-        return new Found(account, info, protection);
+        return new Found(account, new StreamInfo(info), protection);
     }
 
     /** The stream as {@link #update} would leave it, or the refusal that it would get. */
     Found tryUpdate(Found current, ObjectNode config) {
-        if (config.equals(current.info().path("config"))) {
+        if (config.equals(current.info().config())) {
             return new Found(current.account(), current.info(), false);
         }
-        ObjectNode info = current.info().deepCopy();
+        ObjectNode info = current.info().json().deepCopy();
         info.set("config", checks.through(jetStream.of(current.info())).update(current.account(), config));
-        return new Found(current.account(), info, false);
+        return new Found(current.account(), new StreamInfo(info), false);
     }
 
     static JsonNode changes(Found before, JsonNode after) {
-        return Views.changes(shown(before.info().path("config")), shown(after));
+        return Views.changes(shown(before.info().config()), shown(after));
     }
 
     static ObjectNode shown(JsonNode config) {
@@ -248,7 +248,7 @@ public class Streams {
             StreamKind kind,
             String ifMatch,
             boolean permanent,
-            BiFunction<JsonNode, Instant, ?> plan) {
+            BiFunction<StreamInfo, Instant, ?> plan) {
         Found current;
         try {
             current = access.findIn(account, stream, region);
@@ -272,8 +272,8 @@ public class Streams {
                     ErrorCode.DELETION_PROTECTED,
                     "It is protected from deletion. Set deletion_protection to false first.");
         }
-        boolean empty = current.info().at("/state/messages").asLong() == 0;
-        if (!permanent && !empty && !StreamPlace.namesakes(current.info()).isEmpty()) {
+        boolean empty = current.info().messages() == 0;
+        if (!permanent && !empty && !current.info().namesakes().isEmpty()) {
             throw ProblemException.of(
                     ErrorCode.STATE_CONFLICT,
                     "A deleted stream keeps its name, so the conflict would stay. Copy what you need, then delete it with permanent=true.");
@@ -364,20 +364,18 @@ public class Streams {
                 () -> trash.open(record),
                 (scope, answer) -> trash.forget(record.account(), record.name()));
         opened.fire(new StreamOpened(record.account(), record.name(), true));
-        return new Found(record.account(), info, false);
+        return new Found(record.account(), new StreamInfo(info), false);
     }
 
-    static ObjectNode affected(JsonNode info) {
-        JsonNode state = info.path("state");
+    static ObjectNode affected(StreamInfo info) {
         ObjectNode out = NODES.objectNode();
-        out.put("messages", state.path("messages").asText("0"));
-        out.put("bytes", state.path("bytes").asLong());
-        out.put("consumers", state.path("consumer_count").asLong());
+        out.put("messages", info.state().path("messages").asText("0"));
+        out.put("bytes", info.bytes());
+        out.put("consumers", info.consumerCount());
         return out;
     }
 
-    private static ObjectNode merged(JsonNode current, ObjectNode patch) {
-        JsonNode config = current.path("config");
+    private static ObjectNode merged(JsonNode config, ObjectNode patch) {
         for (String field : FIXED) {
             if (patch.has(field) && !ConfigCodec.same(patch.get(field), config.get(field))) {
                 throw ProblemException.invalidField(

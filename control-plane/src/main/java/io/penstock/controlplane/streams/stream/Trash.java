@@ -5,8 +5,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MetadataFlag;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.platform.task.DueHandler;
 import io.penstock.controlplane.platform.task.DueTasks;
 import io.penstock.controlplane.platform.tenancy.Scope;
@@ -66,15 +68,12 @@ public class Trash implements DueHandler {
     }
 
     /** What a restore needs. It is noted before anything is changed, so that nothing can get lost between. */
-    ObjectNode save(String account, JsonNode info) {
+    ObjectNode save(String account, StreamInfo info) {
         ObjectNode saved = NODES.objectNode();
-        saved.set("config", info.path("config"));
+        saved.set("config", info.config());
         ObjectNode paused = saved.putObject("consumers");
-        for (JsonNode consumer :
-                jetStream.consumers(account, info.at("/config/name").asText())) {
-            paused.put(
-                    consumer.path("name").asText(),
-                    consumer.at("/config/pause_until").asText(""));
+        for (ConsumerInfo consumer : jetStream.consumers(account, info.name())) {
+            paused.put(consumer.name(), consumer.config().path("pause_until").asText(""));
         }
         return saved;
     }
@@ -106,18 +105,18 @@ public class Trash implements DueHandler {
     }
 
     /** In the transaction of the event. */
-    void note(Scope scope, String account, JsonNode info, ObjectNode saved, Instant purgeAt) {
-        String name = info.at("/config/name").asText();
+    void note(Scope scope, String account, StreamInfo info, ObjectNode saved, Instant purgeAt) {
+        String name = info.name();
         records.delete(
                 scope,
                 new StreamRecord(
                         account,
                         name,
-                        info.path("created").asText(),
+                        info.created().asText(),
                         false,
                         saved.toString(),
-                        info.at("/state/messages").asLong(),
-                        info.at("/state/bytes").asLong(),
+                        info.messages(),
+                        info.bytes(),
                         clock.instant(),
                         purgeAt));
         due.add(scope, KIND, account + "/" + name, account, purgeAt);
@@ -127,8 +126,8 @@ public class Trash implements DueHandler {
     JsonNode open(StreamRecord record) {
         JsonNode saved = saved(record);
         JsonNode info = jetStream.call(record.account(), "STREAM.UPDATE." + record.name(), saved.path("config"));
-        for (JsonNode consumer : jetStream.consumers(record.account(), record.name())) {
-            String name = consumer.path("name").asText();
+        for (ConsumerInfo consumer : jetStream.consumers(record.account(), record.name())) {
+            String name = consumer.name();
             pause(
                     record.account(),
                     record.name(),

@@ -1,10 +1,9 @@
 package io.penstock.controlplane.tenants.account;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.clients.broker.Broker;
 import io.penstock.controlplane.clients.broker.JetStream;
 import io.penstock.controlplane.clients.broker.MqttStorage;
-import io.penstock.controlplane.clients.broker.StreamSize;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.tenants.plan.Amounts;
 import io.penstock.controlplane.tenants.plan.Limit;
 import io.penstock.controlplane.tenants.plan.Room;
@@ -108,32 +107,29 @@ public class AccountUse {
         return next != -1 && (old == -1 || next < old);
     }
 
-    static Use of(List<JsonNode> streams, Optional<Long> connections) {
+    static Use of(List<StreamInfo> streams, Optional<Long> connections) {
         Map<String, Part> tiers = new LinkedHashMap<>();
         long messages = 0;
         long archived = 0;
-        for (JsonNode info : streams) {
-            JsonNode state = info.path("state");
-            boolean memory = "memory".equals(info.at("/config/storage").asText());
-            StreamSize size = StreamSize.of(info);
-            long consumers = state.path("consumer_count").asLong();
-            Part part = memory
-                    ? new Part(1, consumers, size.local(), 0, size.taken(), 0)
-                    : new Part(1, consumers, 0, size.local(), 0, size.taken());
-            if (MqttStreams.isMqtt(info.at("/config/name").asText())) {
+        for (StreamInfo info : streams) {
+            long consumers = info.consumerCount();
+            Part part = info.inMemory()
+                    ? new Part(1, consumers, info.localBytes(), 0, info.takenBytes(), 0)
+                    : new Part(1, consumers, 0, info.localBytes(), 0, info.takenBytes());
+            if (MqttStreams.isMqtt(info.name())) {
                 // Only the stored bytes of the MQTT streams count.
-                part = new Part(0, 0, 0, size.local(), 0, size.local());
+                part = new Part(0, 0, 0, info.localBytes(), 0, info.localBytes());
             }
-            tiers.merge("R" + info.at("/config/num_replicas").asInt(1), part, Part::plus);
-            archived += size.archived();
-            messages += state.path("messages").asLong();
+            tiers.merge("R" + info.replicas(), part, Part::plus);
+            archived += info.state().path("archived_bytes").asLong();
+            messages += info.messages();
         }
         return new Use(tiers, connections, messages, archived);
     }
 
-    private List<JsonNode> streams(String accountId) {
+    private List<StreamInfo> streams(String accountId) {
         try {
-            List<JsonNode> all = new ArrayList<>(jetStream.streams(accountId, null));
+            List<StreamInfo> all = new ArrayList<>(jetStream.streams(accountId, null));
             all.addAll(new MqttStorage(jetStream, accountId).infosInAllRegions());
             return all;
         } catch (ProblemException refused) {

@@ -5,6 +5,7 @@ import static io.penstock.controlplane.activity.sample.Infos.consumer;
 import static io.penstock.controlplane.activity.sample.Infos.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -80,7 +81,10 @@ class HealthTest {
     @Test
     void aStalledMirrorIsAFault() {
         StreamSample mirror = new StreamSample(
-                Infos.streamInfo("S", "{}"), Infos.json("{'mirror':{'state':'stalled'}}"), List.of(), true);
+                new StreamInfo(Infos.streamInfo("S", "{}")),
+                Infos.json("{'mirror':{'state':'stalled'}}"),
+                List.of(),
+                true);
         assertThat(summary(mirror).health().message()).isEqualTo("Mirror is stalled");
     }
 

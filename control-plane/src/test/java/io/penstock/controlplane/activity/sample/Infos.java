@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.ConsumerInfo;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -44,7 +46,8 @@ public final class Infos {
     }
 
     public static StreamSample stream(String name, String changes, ConsumerSample... consumers) {
-        return new StreamSample(streamInfo(name, changes), MissingNode.getInstance(), List.of(consumers), true);
+        return new StreamSample(
+                new StreamInfo(streamInfo(name, changes)), MissingNode.getInstance(), List.of(consumers), true);
     }
 
     /** A consumer of the stream {@code S}. */
@@ -52,7 +55,8 @@ public final class Infos {
         JsonNode told = status == null
                 ? MissingNode.getInstance()
                 : json("{'counted_since':'2026-11-01T00:00:00Z','stall_reason':''}", status);
-        return new ConsumerSample(consumerInfo("S", name, info), told, Optional.of(Duration.ofSeconds(lagSeconds)));
+        return new ConsumerSample(
+                new ConsumerInfo(consumerInfo("S", name, info)), told, Optional.of(Duration.ofSeconds(lagSeconds)));
     }
 
     public static Traffic.Node node(String id, Instant since, long connections, long messagesIn) {

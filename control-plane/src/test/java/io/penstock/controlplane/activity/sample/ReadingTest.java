@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import java.time.Duration;
@@ -46,7 +47,7 @@ class ReadingTest {
         Reading reading =
                 new Reading(account(3, i -> i == 0 ? 1_000_000 : 2), SampleBounds.QUICK, InstantSource.fixed(START));
 
-        List<StreamSample> streams = reading.streams(reading.streamInfos().rows());
+        List<StreamSample> streams = reading.streams(infos(reading.streamInfos()));
 
         assertThat(streams).extracting(one -> one.consumers().size()).containsExactly(252, 2, 2);
         assertThat(streams).extracting(StreamSample::consumersComplete).containsExactly(false, true, true);
@@ -77,7 +78,7 @@ class ReadingTest {
         Reading.Rows listed = reading.streamInfos();
 
         assertThat(listed.complete()).isFalse();
-        assertThat(reading.streams(listed.rows())).hasSize(512).noneMatch(StreamSample::consumersComplete);
+        assertThat(reading.streams(infos(listed))).hasSize(512).noneMatch(StreamSample::consumersComplete);
         assertThat(requests).hasValue(2);
     }
 
@@ -104,7 +105,7 @@ class ReadingTest {
         };
         Reading reading = new Reading(refusing, SampleBounds.QUICK, InstantSource.fixed(START));
 
-        StreamSample stream = reading.streams(reading.streamInfos().rows()).getFirst();
+        StreamSample stream = reading.streams(infos(reading.streamInfos())).getFirst();
 
         assertThat(stream.consumersComplete()).isFalse();
         assertThat(stream.consumerCount()).isEqualTo(3);
@@ -117,5 +118,9 @@ class ReadingTest {
             page.withArrayProperty(field).add(row.apply(i));
         }
         return page;
+    }
+
+    private static List<StreamInfo> infos(Reading.Rows listed) {
+        return listed.rows().stream().map(StreamInfo::new).toList();
     }
 }

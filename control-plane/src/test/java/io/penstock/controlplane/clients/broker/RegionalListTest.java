@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,7 +36,7 @@ class RegionalListTest {
                 {"total":2,"streams":[{"cluster":{"name":"west"},"conflicts":[{"region":"east","kind":"name"}]},
                  {"cluster":{"name":"west"},"conflicts":[{"region":"east","kind":"subjects"}]}]}""";
 
-        for (JsonNode info : jetStream.streams("acct", null)) {
+        for (StreamInfo info : jetStream.streams("acct", null)) {
             jetStream.of(info).delete("acct", "STREAM.DELETE.A");
         }
 
@@ -55,7 +54,7 @@ class RegionalListTest {
         broker.answers.put("$JS.region-west." + request, queue.formatted(MqttStreams.QUEUE, 20, "east"));
 
         assertThat(new MqttStorage(jetStream, "acct").infosInAllRegions())
-                .extracting(info -> info.at("/state/bytes").asLong())
+                .extracting(StreamInfo::bytes)
                 .containsExactly(100L, 20L);
     }
 

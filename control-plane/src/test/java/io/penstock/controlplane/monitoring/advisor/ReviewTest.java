@@ -28,6 +28,7 @@ import io.penstock.controlplane.activity.edge.EdgeSiteStates;
 import io.penstock.controlplane.activity.sample.ConsumerSample;
 import io.penstock.controlplane.activity.sample.Sample;
 import io.penstock.controlplane.activity.sample.StreamSample;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.delivery.connector.ConnectorRows;
 import io.penstock.controlplane.recovery.snapshot.ScheduleOutcomes;
 import io.penstock.controlplane.testing.SampleOf;
@@ -135,7 +136,10 @@ class ReviewTest {
                 account(
                         240,
                         new StreamSample(
-                                SampleOf.json("config:{name:'S'}"), MissingNode.getInstance(), List.of(), false)))) {
+                                new StreamInfo(SampleOf.json("config:{name:'S'}")),
+                                MissingNode.getInstance(),
+                                List.of(),
+                                false)))) {
             assertThat(check(blind)).containsExactly(REDELIVERY_STORM);
             assertThat(review.entries().getFirst().confirmed()).isFalse();
         }

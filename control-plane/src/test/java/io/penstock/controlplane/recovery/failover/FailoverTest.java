@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -15,9 +16,9 @@ class FailoverTest {
         return new ObjectMapper().readTree(text.replace('\'', '"'));
     }
 
-    private static JsonNode at(long lastSeq) throws JsonProcessingException {
-        return json("{'state':{'last_seq':" + lastSeq
-                + "},'cluster':{'name':'east'},'mirror':{'lag':3,'active':2000000000}}");
+    private static StreamInfo at(long lastSeq) throws JsonProcessingException {
+        return new StreamInfo(json("{'state':{'last_seq':" + lastSeq
+                + "},'cluster':{'name':'east'},'mirror':{'lag':3,'active':2000000000}}"));
     }
 
     @Test
@@ -26,10 +27,11 @@ class FailoverTest {
                 {'config':{'name':'ORDERS','subjects':['o.>'],'max_bytes':9,'num_replicas':3,'discard':'new',
                  'metadata':{'a':'b'},'placement':{'tags':['az:a']}},'cluster':{'name':'east'}}""");
 
-        assertThat(MirrorForm.of(origin, "west", null)).isEqualTo(json("""
+        assertThat(MirrorForm.of(new StreamInfo(origin), "west", null)).isEqualTo(json("""
                 {'name':'ORDERS_WEST','max_bytes':9,'num_replicas':3,'discard':'new','mirror':{'name':'ORDERS'},
                  'placement':{'cluster':'west'}}"""));
-        assertThatThrownBy(() -> MirrorForm.of(origin, "east", null)).hasMessageContaining("choose another region");
+        assertThatThrownBy(() -> MirrorForm.of(new StreamInfo(origin), "east", null))
+                .hasMessageContaining("choose another region");
     }
 
     @ParameterizedTest
@@ -44,7 +46,8 @@ class FailoverTest {
     void whatAMirrorCannotStandInForIsRefused(String config) throws JsonProcessingException {
         JsonNode origin = json("{'config':{" + config + "}}");
 
-        assertThatThrownBy(() -> MirrorForm.of(origin, "west", null)).hasMessageContaining("mirror");
+        assertThatThrownBy(() -> MirrorForm.of(new StreamInfo(origin), "west", null))
+                .hasMessageContaining("mirror");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +25,8 @@ class MirrorFieldsTest {
                 .deepCopy();
         metadata.put("penstock.promotion", "1").put("_nats.ver", "2.15.3");
 
-        assertThat(MirrorForm.of(origin, "west", null).get("metadata")).isEqualTo(kept);
+        assertThat(MirrorForm.of(new StreamInfo(origin), "west", null).get("metadata"))
+                .isEqualTo(kept);
     }
 
     @ParameterizedTest(name = "{0}")
@@ -35,9 +37,10 @@ class MirrorFieldsTest {
         origin.putObject("config").put("name", "S").set(field, value);
 
         if (expected.equals("refused")) {
-            assertThatThrownBy(() -> MirrorForm.of(origin, "west", null)).hasMessageContaining("mirror");
+            assertThatThrownBy(() -> MirrorForm.of(new StreamInfo(origin), "west", null))
+                    .hasMessageContaining("mirror");
         } else {
-            ObjectNode mirror = MirrorForm.of(origin, "west", null);
+            ObjectNode mirror = MirrorForm.of(new StreamInfo(origin), "west", null);
             assertThat(value.equals(mirror.get(field)) ? "kept" : "-").as(field).isEqualTo(expected);
         }
     }

@@ -2,13 +2,15 @@ package io.penstock.controlplane.recovery.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import org.junit.jupiter.api.Test;
 
 class SnapshotRoomTest {
     private static void require(String account) {
         SnapshotRoom.require(
                 SnapshotEntity.parse(account.replace('\'', '"')),
-                SnapshotEntity.parse("{\"config\": {\"num_replicas\": 3}, \"state\": {\"bytes\": 80}}"));
+                new StreamInfo(
+                        SnapshotEntity.parse("{\"config\": {\"num_replicas\": 3}, \"state\": {\"bytes\": 80}}")));
     }
 
     @Test

@@ -2,9 +2,9 @@ package io.penstock.controlplane.streams.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.clients.broker.Broker.Node;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
@@ -20,10 +20,10 @@ class TopologyTest {
         return new Node(name, "2.15.0", Optional.of("eu"), List.of("disk:nvme", "az:" + zone));
     }
 
-    private static JsonNode stream(String name, int replicas, String cluster) {
+    private static StreamInfo stream(String name, int replicas, String cluster) {
         try {
-            return JSON.readTree("{\"config\":{\"name\":\"%s\",\"num_replicas\":%d}%s}"
-                    .formatted(name, replicas, cluster == null ? "" : ",\"cluster\":" + cluster));
+            return new StreamInfo(JSON.readTree("{\"config\":{\"name\":\"%s\",\"num_replicas\":%d}%s}"
+                    .formatted(name, replicas, cluster == null ? "" : ",\"cluster\":" + cluster)));
         } catch (IOException impossible) {
             throw new UncheckedIOException(impossible);
         }
@@ -127,14 +127,14 @@ class TopologyTest {
 
     @Test
     void writesHaveStoppedWithoutALeaderOrAMajority() {
-        JsonNode orphan = stream(
+        StreamInfo orphan = stream(
                 "A",
                 3,
                 "{\"replicas\":[%s,%s,%s]}"
                         .formatted(peer("n1", true, false), peer("n2", false, true), peer("n3", false, true)));
-        assertThat(Topology.margin(3, orphan.path("cluster"))).isEqualTo(-1);
-        JsonNode alone = stream("A", 3, led("g", "n1", peer("n2", false, true), peer("n3", false, true)));
-        assertThat(Topology.margin(3, alone.path("cluster"))).isEqualTo(-1);
+        assertThat(Topology.margin(3, orphan.cluster())).isEqualTo(-1);
+        StreamInfo alone = stream("A", 3, led("g", "n1", peer("n2", false, true), peer("n3", false, true)));
+        assertThat(Topology.margin(3, alone.cluster())).isEqualTo(-1);
     }
 
     @Test

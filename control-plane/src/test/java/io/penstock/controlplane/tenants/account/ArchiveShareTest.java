@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.controlplane.clients.broker.StreamInfo;
 import io.penstock.controlplane.tenants.plan.Amounts;
 import io.penstock.controlplane.tenants.plan.Limit;
 import java.io.IOException;
@@ -27,7 +28,7 @@ class ArchiveShareTest {
         JsonNode stream = new ObjectMapper().readTree("""
                 {"config": {"num_replicas": 3, "max_bytes": 1000000, "metadata": {"penstock.archive_after": "1h"}},
                  "state": {"bytes": 1000, "local_bytes": 110, "archived_bytes": 900}}""");
-        AccountUse.Use use = AccountUse.of(List.of(stream), Optional.empty());
+        AccountUse.Use use = AccountUse.of(List.of(new StreamInfo(stream)), Optional.empty());
         AccountLimits enough = limits(900, tiered);
         AccountLimits less = limits(899, tiered);
 

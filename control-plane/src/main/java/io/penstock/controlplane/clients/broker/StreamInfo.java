@@ -1,0 +1,142 @@
+package io.penstock.controlplane.clients.broker;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.List;
+import java.util.Optional;
+
+/** The broker's info on a stream. The tree keeps the fields that have no accessor. */
+public record StreamInfo(JsonNode json) {
+    /** Stands for a stream that does not exist. */
+    public static final StreamInfo NONE = new StreamInfo(MissingNode.getInstance());
+
+    public JsonNode created() {
+        return json.path("created");
+    }
+
+    public JsonNode config() {
+        return json.path("config");
+    }
+
+    public JsonNode state() {
+        return json.path("state");
+    }
+
+    public JsonNode cluster() {
+        return json.path("cluster");
+    }
+
+    public String name() {
+        return config().path("name").asText();
+    }
+
+    public JsonNode metadata() {
+        return config().path("metadata");
+    }
+
+    public JsonNode mirror() {
+        return config().path("mirror");
+    }
+
+    public String retention() {
+        return config().path("retention").asText("limits");
+    }
+
+    public int replicas() {
+        return config().path("num_replicas").asInt(1);
+    }
+
+    public long maxBytes() {
+        return config().path("max_bytes").asLong();
+    }
+
+    public long maxAgeNanos() {
+        return config().path("max_age").asLong();
+    }
+
+    public long messages() {
+        return state().path("messages").asLong();
+    }
+
+    public long bytes() {
+        return state().path("bytes").asLong();
+    }
+
+    /** What one replica stores. */
+    public long localBytes() {
+        return state().path("local_bytes").asLong(bytes());
+    }
+
+    /** What one replica stores or reserves, whichever is more. The account's limits count this. */
+    public long takenBytes() {
+        return Math.max(localBytes(), ArchiveSetting.reserved(config()));
+    }
+
+    public long firstSeq() {
+        return state().path("first_seq").asLong();
+    }
+
+    public long lastSeq() {
+        return state().path("last_seq").asLong();
+    }
+
+    public long numSubjects() {
+        return state().path("num_subjects").asLong();
+    }
+
+    public long consumerCount() {
+        return state().path("consumer_count").asLong();
+    }
+
+    public boolean isSealed() {
+        return config().path("sealed").asBoolean();
+    }
+
+    public boolean noAck() {
+        return config().path("no_ack").asBoolean();
+    }
+
+    public boolean isMirror() {
+        return config().hasNonNull("mirror");
+    }
+
+    /** False for a stream without a leader: nothing is known of what it holds. */
+    public boolean hasState() {
+        return json.has("state");
+    }
+
+    public boolean hasLeader() {
+        return !cluster().path("leader").asText("").isEmpty();
+    }
+
+    public boolean inMemory() {
+        return "memory".equals(config().path("storage").asText());
+    }
+
+    public boolean discardsNew() {
+        return "new".equals(config().path("discard").asText());
+    }
+
+    /** The broker marks a stream that it has promoted. */
+    public boolean wasPromoted() {
+        return !isMirror() && metadata().has(MetadataFlag.PROMOTION_KEY);
+    }
+
+    public List<String> subjects() {
+        return config().path("subjects").valueStream().map(JsonNode::asText).toList();
+    }
+
+    /** Empty on a node that has neither a cluster nor a gateway. */
+    public Optional<String> region() {
+        return Optional.ofNullable(cluster().path("name").textValue()).filter(name -> !name.isEmpty());
+    }
+
+    /** The other regions that have a stream of the same name, made while they were cut off. */
+    public List<String> namesakes() {
+        return json.path("conflicts")
+                .valueStream()
+                .filter(conflict -> "name".equals(conflict.path("kind").asText()))
+                .map(conflict -> conflict.path("region").asText())
+                .toList();
+    }
+}
