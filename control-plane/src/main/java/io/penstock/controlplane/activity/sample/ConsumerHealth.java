@@ -16,7 +16,7 @@ public final class ConsumerHealth {
         ConsumerInfo info = consumer.info();
         boolean behind =
                 consumer.lag().filter(lag -> lag.compareTo(LONG_LAG) >= 0).isPresent();
-        boolean acking = BrokerTimes.of(info.json().at("/ack_floor/last_active"))
+        boolean acking = BrokerTimes.of(info.lastAck())
                 .filter(last -> last.plus(LONG_LAG).isAfter(now))
                 .isPresent();
         State blocked = behind && !acking ? State.FAULT : State.WATCH;

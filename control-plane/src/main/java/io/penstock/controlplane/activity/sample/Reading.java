@@ -131,7 +131,7 @@ final class Reading {
     private Map<String, JsonNode> streamStatuses(List<StreamInfo> streams) {
         List<String> names = streams.stream()
                 .sorted(Comparator.comparing(Reading::hasOrigin)
-                        .thenComparing(info -> info.state().path("last_ts").asText())
+                        .thenComparing(info -> info.lastTime().asText())
                         .reversed())
                 .limit(bounds.statuses())
                 .map(StreamInfo::name)
@@ -178,7 +178,7 @@ final class Reading {
         if (filters.size() > MOST_FILTERS) {
             return Optional.empty();
         }
-        long from = consumer.info().json().at("/delivered/stream_seq").asLong() + 1;
+        long from = consumer.info().deliveredStreamSeq() + 1;
         return filters.stream()
                 .flatMap(filter ->
                         messageTime(consumer.stream(), body().put("seq", from).put("next_by_subj", filter)).stream())
@@ -263,7 +263,7 @@ final class Reading {
     }
 
     private static boolean hasOrigin(StreamInfo stream) {
-        return stream.isMirror() || !stream.config().path("sources").isEmpty();
+        return stream.isMirror() || !stream.sources().isEmpty();
     }
 
     private static ObjectNode offset(int offset) {

@@ -42,6 +42,26 @@ public record ConsumerInfo(JsonNode json) {
         return config().path("max_ack_pending").asLong();
     }
 
+    public String numPendingText() {
+        return json.path("num_pending").asText("0");
+    }
+
+    public long deliveredStreamSeq() {
+        return json.at("/delivered/stream_seq").asLong();
+    }
+
+    public JsonNode lastDelivery() {
+        return json.at("/delivered/last_active");
+    }
+
+    public JsonNode lastAck() {
+        return json.at("/ack_floor/last_active");
+    }
+
+    public JsonNode pauseUntil() {
+        return config().path("pause_until");
+    }
+
     public boolean isPaused() {
         return json.path("paused").asBoolean();
     }

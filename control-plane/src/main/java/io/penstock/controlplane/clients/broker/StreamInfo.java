@@ -88,6 +88,35 @@ public record StreamInfo(JsonNode json) {
         return state().path("consumer_count").asLong();
     }
 
+    /** Counts and sequences are unsigned, so the API shows them as text. */
+    public String messagesText() {
+        return state().path("messages").asText("0");
+    }
+
+    public JsonNode firstTime() {
+        return state().path("first_ts");
+    }
+
+    public JsonNode lastTime() {
+        return state().path("last_ts");
+    }
+
+    public JsonNode sources() {
+        return config().path("sources");
+    }
+
+    public long maxMsgs() {
+        return config().path("max_msgs").asLong();
+    }
+
+    public long maxMsgsPerSubject() {
+        return config().path("max_msgs_per_subject").asLong();
+    }
+
+    public long maxMsgSize() {
+        return config().path("max_msg_size").asLong();
+    }
+
     public boolean isSealed() {
         return config().path("sealed").asBoolean();
     }

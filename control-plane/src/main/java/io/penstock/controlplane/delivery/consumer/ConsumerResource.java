@@ -300,7 +300,7 @@ public class ConsumerResource {
                 .plan(() -> {
                     consumers.tryAction(account, current, action);
                     return DryRun.action(Map.of(
-                            "messages", current.json().path("num_pending").asText("0")));
+                            "messages", current.numPendingText()));
                 })
                 .once(body)
                 .ok();

@@ -121,7 +121,7 @@ public class Consumers {
             Map<String, ?> details = Map.of("changes", changes(current.config(), config));
             info = change(account, stream, config, "update", details);
         }
-        if (until == null || until.equals(current.config().path("pause_until"))) {
+        if (until == null || until.equals(current.pauseUntil())) {
             return Views.consumer(account, info);
         }
         return act(account, stream, name, new Action.Pause(until.isNull() ? null : Instant.parse(until.asText())));
@@ -245,7 +245,7 @@ public class Consumers {
 
     static ObjectNode affected(ConsumerInfo info) {
         ObjectNode out = NODES.objectNode();
-        out.put("num_pending", info.json().path("num_pending").asText("0"));
+        out.put("num_pending", info.numPendingText());
         out.put("num_ack_pending", info.numAckPending());
         out.put("num_waiting", info.numWaiting());
         return out;

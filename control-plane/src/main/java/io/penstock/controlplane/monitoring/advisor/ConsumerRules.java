@@ -244,9 +244,9 @@ final class ConsumerRules {
         // The oldest message counts too: a consumer that had nothing to read was not neglected.
         Instant since = Stream.of(
                         info.created(),
-                        info.json().at("/delivered/last_active"),
-                        info.json().at("/ack_floor/last_active"),
-                        stream.info().state().path("first_ts"))
+                        info.lastDelivery(),
+                        info.lastAck(),
+                        stream.info().firstTime())
                 .flatMap(time -> Facts.time(time).stream())
                 .max(Comparator.naturalOrder())
                 .orElse(now);

@@ -168,7 +168,7 @@ final class StreamRules {
         if (reader.numPending() == 0 || (filtered && reader.numWaiting() > 0 && !reader.isWindowFull())) {
             return 0;
         }
-        return info.firstSeq() - 1 - reader.json().at("/delivered/stream_seq").asLong();
+        return info.firstSeq() - 1 - reader.deliveredStreamSeq();
     }
 
     private Optional<Finding> refusing(long refused) {

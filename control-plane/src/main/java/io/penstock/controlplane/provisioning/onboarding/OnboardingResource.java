@@ -142,7 +142,7 @@ public class OnboardingResource {
         boolean published = streams.stream().anyMatch(info -> info.lastSeq() > 0);
         Instant stored = earliest(streams.stream()
                 .filter(info -> info.messages() > 0)
-                .map(info -> info.state().path("first_ts").asText()));
+                .map(info -> info.firstTime().asText()));
         return new Onboarding(
                 new OnboardingStep(created != null, created),
                 first == null

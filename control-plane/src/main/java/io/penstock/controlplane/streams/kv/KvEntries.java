@@ -176,7 +176,7 @@ public class KvEntries {
         if (payloadLimit >= 0 && put.value().length > payloadLimit) {
             throw tooLarge(put, payloadLimit, "the account's limit payload_bytes");
         }
-        long valueLimit = bucket.info().config().path("max_msg_size").asLong();
+        long valueLimit = bucket.info().maxMsgSize();
         if (valueLimit > 0 && put.value().length > valueLimit) {
             throw tooLarge(put, valueLimit, "the bucket's max_value_size").param("err_code", 10054);
         }

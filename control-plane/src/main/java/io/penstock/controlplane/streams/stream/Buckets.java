@@ -171,7 +171,7 @@ public class Buckets {
 
     private static DryRun deletionImpact(StreamInfo info, Instant restorableUntil) {
         Map<String, Object> affected = Map.of(
-                "messages", info.state().path("messages").asText("0"),
+                "messages", info.messagesText(),
                 "bytes", info.bytes(),
                 "consumers", info.consumerCount());
         return new DryRun(true, NODES.arrayNode(), affected, List.of(), restorableUntil);

@@ -87,7 +87,7 @@ public class ExternalSources {
                 hasPrefix(source, prefix) && origins.test(source.path("name").asText());
         List<StreamAccess.Found> changed = copying(account, Set.of(prefix)).stream()
                 .filter(found ->
-                        found.info().config().path("sources").valueStream().anyMatch(going))
+                        found.info().sources().valueStream().anyMatch(going))
                 .toList();
         for (StreamAccess.Found listed : changed) {
             StreamAccess.Found current = access.find(account, listed.name(), Permission.STREAMS_WRITE);

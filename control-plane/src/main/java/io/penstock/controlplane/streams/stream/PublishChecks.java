@@ -52,7 +52,7 @@ public class PublishChecks {
         if (stream.isSealed()) {
             throw refusal("the stream has sealed set");
         }
-        long limit = stream.config().path("max_msg_size").asLong();
+        long limit = stream.maxMsgSize();
         if (limit > 0 && bytes > limit) {
             throw refusal("the payload has " + bytes + " bytes, and the stream's max_msg_size is " + limit);
         }

@@ -133,7 +133,7 @@ public class Removals {
     }
 
     private static Count overCount(StreamInfo next, long messages) {
-        long limit = next.config().path("max_msgs").asLong();
+        long limit = next.maxMsgs();
         return limit > 0 && messages > limit ? new Count(messages - limit, true) : Count.NONE;
     }
 
@@ -146,8 +146,8 @@ public class Removals {
     }
 
     private Count overSubjectLimit(Found stream, StreamInfo next, long messages) {
-        long limit = next.config().path("max_msgs_per_subject").asLong();
-        if (!isLower(limit, stream.info().config().path("max_msgs_per_subject").asLong())) {
+        long limit = next.maxMsgsPerSubject();
+        if (!isLower(limit, stream.info().maxMsgsPerSubject())) {
             return Count.NONE;
         }
         long count = stream.info().numSubjects();

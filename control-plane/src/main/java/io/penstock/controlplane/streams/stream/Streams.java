@@ -369,7 +369,7 @@ public class Streams {
 
     static ObjectNode affected(StreamInfo info) {
         ObjectNode out = NODES.objectNode();
-        out.put("messages", info.state().path("messages").asText("0"));
+        out.put("messages", info.messagesText());
         out.put("bytes", info.bytes());
         out.put("consumers", info.consumerCount());
         return out;

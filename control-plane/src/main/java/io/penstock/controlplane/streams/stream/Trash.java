@@ -73,7 +73,7 @@ public class Trash implements DueHandler {
         saved.set("config", info.config());
         ObjectNode paused = saved.putObject("consumers");
         for (ConsumerInfo consumer : jetStream.consumers(account, info.name())) {
-            paused.put(consumer.name(), consumer.config().path("pause_until").asText(""));
+            paused.put(consumer.name(), consumer.pauseUntil().asText(""));
         }
         return saved;
     }
