@@ -8,10 +8,15 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.penstock.consensus.GroupLoop;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ArchitectureTest {
     private static final String ROOT = "io.penstock.jetstream";
@@ -79,6 +84,22 @@ class ArchitectureTest {
                         .filter(use -> use.getTargetClass().getPackageName().startsWith(ROOT))
                         .filter(use -> layer(use.getTargetClass()) < layer(use.getOriginClass())))
                 .isEmpty();
+    }
+
+    /** These classes reach optional state through {@code StateKind} and its interfaces. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "state/StateEncoding",
+                "state/StreamCopy",
+                "state/RestoredStream",
+                "state/StreamMachine",
+                "state/Retention",
+                "backup/Snapshots"
+            })
+    void theCoreDoesNotNameMqtt(String type) throws IOException {
+        Path source = Path.of("src/main/java", ROOT.replace('.', '/'), type + ".java");
+        assertThat(Files.readString(source)).doesNotContainIgnoringCase("mqtt");
     }
 
     @Test

@@ -349,7 +349,7 @@ class MqttLeaderTest {
         }
         assertThat(client.payloads()).containsExactly("1", "2", "3");
         assertThat(queued()).isZero();
-        assertThat(queue().machine().mqtt().session("c").ended()).isEmpty();
+        assertThat(queue().machine().features().mqtt().session("c").ended()).isEmpty();
     }
 
     @Test
@@ -391,7 +391,7 @@ class MqttLeaderTest {
         node.loop.advance(2 * SECOND);
 
         assertThat(client.packets).isEmpty();
-        assertThat(queue().machine().mqtt().dropped(MqttDrop.PUBLISH_REJECTED)).isEqualTo(1);
+        assertThat(queue().machine().features().mqtt().dropped(MqttDrop.PUBLISH_REJECTED)).isEqualTo(1);
     }
 
     @Test

@@ -106,7 +106,7 @@ class MqttQueueLimitsTest {
 
     private void assertKeptTheNewestAndCountedTheRest(List<String> sent) {
         node.loop.advance(2 * SECOND);
-        int dropped = (int) queue().mqtt().dropped(MqttDrop.QUEUE_FULL);
+        int dropped = (int) queue().features().mqtt().dropped(MqttDrop.QUEUE_FULL);
         TestingAttachment back = connect("absent");
         node.loop.advance(SECOND);
         assertThat(dropped).isBetween(1, sent.size() - 1);
@@ -233,7 +233,7 @@ class MqttQueueLimitsTest {
         StreamMachine queue = leader(cluster).machine();
         assertThat(queue.config().maxBytes()).isEqualTo(80_000);
         assertThat(queue.store().bytes()).isBetween(28_000L, 30_000L);
-        assertThat(queue.mqtt().dropped(MqttDrop.QUEUE_FULL)
+        assertThat(queue.features().mqtt().dropped(MqttDrop.QUEUE_FULL)
                         + queue.store().state().messages())
                 .isEqualTo(60);
     }
@@ -303,12 +303,12 @@ class MqttQueueLimitsTest {
         for (int i = 0; i < 500_000 && first.machine().store().state().messages() == 60; i++) {
             cluster.nodes.run(10_000);
         }
-        assertThat(first.machine().mqtt().dropped(MqttDrop.QUEUE_FULL)).isPositive();
+        assertThat(first.machine().features().mqtt().dropped(MqttDrop.QUEUE_FULL)).isPositive();
         cluster.crash(first.group().options().serverName(), true);
         cluster.nodes.run(10 * SECOND);
 
         StreamMachine queue = leader(cluster).machine();
-        assertThat(queue.mqtt().dropped(MqttDrop.QUEUE_FULL))
+        assertThat(queue.features().mqtt().dropped(MqttDrop.QUEUE_FULL))
                 .isEqualTo(60 - queue.store().state().messages());
     }
 

@@ -133,11 +133,11 @@ class MqttSimulationTest {
             }
             StreamMachine queue = nodes.stream(QUEUE).machine();
             return queue.store().state().messages() == 0
-                    && queue.mqtt().dueWills().isEmpty()
-                    && queue.mqtt().connectedCount() == devices.size()
+                    && queue.features().mqtt().dueWills().isEmpty()
+                    && queue.features().mqtt().connectedCount() == devices.size()
                     && devices.stream()
                             .allMatch(
-                                    device -> queue.mqtt().session(device.name).inFlightCount() == 0);
+                                    device -> queue.features().mqtt().session(device.name).inFlightCount() == 0);
         }
 
         private void check() {

@@ -1,45 +1,176 @@
 package io.penstock.jetstream;
 
+import static io.penstock.jetstream.TestingNodes.SECOND;
 import static io.penstock.jetstream.state.TestingStates.assertRecorded;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.backup.TestingArchives;
+import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.TestingStates;
+import io.penstock.jetstream.state.feature.StateKind;
+import io.penstock.jetstream.state.feature.StateKind.Transfer;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.mqtt.MqttStreams;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.EnumMap;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Backups of each kind of optional state keep their recorded bytes. */
+/**
+ * Takes every {@link StateKind} through each way that a stream can go. The kind must arrive unchanged, or not at all
+ * where it declares so. {@link TestingStates} does not compile without a sample of each kind.
+ */
 class OptionalStateTest {
-    static List<String> kinds() {
-        return TestingStates.KINDS;
-    }
+    private static final List<StateKind> KINDS = List.of(StateKind.values());
 
-    private static String config(String kind) {
+    private static String config(StateKind kind) {
         return TestingStates.config(kind) + "'subjects':['" + kind + ".*']";
     }
 
+    /** Null when the stream has no state of the kind. */
+    private static byte[] encoded(StateKind kind, StreamMachine stream) {
+        if (!stream.features().has(kind)) {
+            return null;
+        }
+        ByteWriter out = new ByteWriter(256);
+        stream.features().of(kind).freeze().accept(out);
+        return out.toBytes();
+    }
+
+    /** Adds the kind's sample to a stream, and returns its encoding. */
+    private static byte[] fill(StateKind kind, StreamMachine stream) {
+        TestingStates.add(kind, stream);
+        assertThat(stream.features().has(kind)).as("sample of %s", kind).isTrue();
+        return encoded(kind, stream);
+    }
+
+    private static void assertArrived(StateKind kind, Transfer transfer, byte[] sent, StreamMachine target) {
+        assertThat(encoded(kind, target))
+                .as("%s after %s", kind, transfer)
+                .isEqualTo(kind.survives(transfer) ? sent : null);
+    }
+
+    private static StreamMachine replica(TestingNodes.Node node, int group, StateKind kind) {
+        return node.groups.get(group).engine.streams().all().stream()
+                .filter(stream -> stream.config().name().equals(kind.name()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void checkpointRepairAndMove() {
+        TestingNodes nodes = new TestingNodes(5);
+        KINDS.forEach(kind -> nodes.create(kind.name(), Stored.json(config(kind))));
+        nodes.settle();
+        Map<StateKind, byte[]> sent = new EnumMap<>(StateKind.class);
+        for (TestingNodes.Node node : nodes.nodes.values()) {
+            KINDS.forEach(kind -> sent.put(kind, fill(kind, replica(node, 0, kind))));
+        }
+
+        nodes.runWithCheckpoints(1);
+        String restarted = nodes.follower();
+        nodes.crash(restarted, true);
+        nodes.restart(restarted);
+        nodes.settle();
+        TestingNodes.Node follower = nodes.nodes.get(restarted);
+        sent.forEach((kind, bytes) -> assertThat(encoded(kind, replica(follower, 0, kind)))
+                .as("%s after a checkpoint", kind)
+                .isEqualTo(bytes));
+
+        KINDS.forEach(kind -> replica(follower, 0, kind).store().remove(1, false));
+        TestingNodes.Node leader = nodes.awaitLeader();
+        nodes.cluster.loop(leader.name).execute(leader.engine::compareReplicas);
+        nodes.cluster.runUntil(() -> follower.hosts.repairCounts().repaired() == KINDS.size(), 60 * SECOND);
+        sent.forEach((kind, bytes) -> assertThat(encoded(kind, replica(follower, 0, kind)))
+                .as("%s after a repair", kind)
+                .isEqualTo(bytes));
+
+        KINDS.forEach(kind -> nodes.move(kind.name(), TestingNodes.OTHER));
+        nodes.cluster.runUntil(() -> KINDS.stream().noneMatch(kind -> nodes.moving(kind.name())), 60 * SECOND);
+        nodes.settle();
+        for (TestingNodes.Node node : nodes.nodes.values()) {
+            sent.forEach((kind, bytes) -> assertArrived(kind, Transfer.MOVE, bytes, replica(node, 1, kind)));
+        }
+    }
+
     @ParameterizedTest
-    @MethodSource("kinds")
-    void backupAndRestore(String kind) throws IOException, InterruptedException {
+    @EnumSource
+    void restartInMemory(StateKind kind) {
         TestingNode node = new TestingNode().start();
-        String name = kind.equals("MQTT_SESSIONS") ? MqttStreams.QUEUE : "S";
+        node.createStream("S", Stored.json(config(kind) + ",'storage':'memory'"));
+        byte[] sent = fill(kind, node.stream("S").machine());
+        node.checkpoint();
+        node.crash();
+
+        assertArrived(kind, Transfer.MEMORY_RESTART, sent, node.stream("S").machine());
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void failover(StateKind kind) {
+        TestingRegions regions = new TestingRegions("east", "west");
+        TestingRegions.Region east = regions.get(0);
+        TestingRegions.Region west = regions.get(1);
+        west.a.stream("S", config(kind));
+        byte[] sent = fill(kind, machine(west, "S"));
+        east.a.stream("M", "'mirror':{'name':'S'}");
+        regions.run(2 * SECOND);
+        regions.cut(west);
+        east.a.ok("STREAM.PROMOTE.M", "");
+
+        assertThat(east.a.messages("M")).isEqualTo(west.a.messages("S"));
+        assertArrived(kind, Transfer.FAILOVER, sent, machine(east, "M"));
+    }
+
+    private static StreamMachine machine(TestingRegions.Region region, String name) {
+        return region.hosts.all().getFirst().account("A").stream(name).machine();
+    }
+
+    /** The backup and the record that ends its restore also keep their recorded bytes. */
+    @ParameterizedTest
+    @EnumSource
+    void backupAndRestore(StateKind kind) throws IOException, InterruptedException {
+        TestingNode node = new TestingNode().start();
+        String name = kind == StateKind.MQTT_SESSIONS ? MqttStreams.QUEUE : "S";
         manage(node, "CREATE." + name, "{'name':'" + name + "'," + config(kind) + "}");
-        StreamMachine source = node.stream(name).machine();
-        TestingStates.add(kind, source);
-        byte[] backup = TestingStates.recorded("backup." + kind);
-        assertThat(TestingArchives.uncompressed(backUp(node, name))).isEqualTo(TestingArchives.uncompressed(backup));
+        StreamConfig config = node.stream(name).machine().config();
+        byte[] sent = fill(kind, node.stream(name).machine());
+        byte[] backup = backUp(node, name);
 
         ByteWriter messages = new ByteWriter(64);
-        byte[] end = TestingArchives.read(backup, source.config(), node.loop.now(), messages);
+        byte[] end = TestingArchives.read(backup, config, node.loop.now(), messages);
+        assertArrived(kind, Transfer.BACKUP, sent, restore(config, messages.toBytes(), end));
         assertRecorded("restore." + kind, end);
+        assertThat(TestingArchives.uncompressed(backup))
+                .as("backup.%s=%s", kind, HexFormat.of().formatHex(backup))
+                .isEqualTo(TestingArchives.uncompressed(TestingStates.recorded("backup." + kind)));
+    }
+
+    private static StreamMachine restore(StreamConfig config, byte[] messages, byte[] end) {
+        TestingNode node = new TestingNode().start();
+        GroupContext group = node.engine.context();
+        byte[] creation = RestoredStream.creation("A", JetStreamJson.write(config), node.loop.now());
+        group.propose(RecordType.STREAM_CREATE, 0, creation, Waiter.NOBODY);
+        node.loop.runAll();
+        StreamMachine stream = group.streams().all().iterator().next();
+        group.propose(RecordType.IMPORT, stream.id(), messages, Waiter.NOBODY);
+        group.propose(RecordType.IMPORT_END, stream.id(), end, Waiter.NOBODY);
+        node.loop.runAll();
+        assertThat(stream.isHidden()).isFalse();
+        return stream;
     }
 
     private static void manage(TestingNode node, String request, String body) {

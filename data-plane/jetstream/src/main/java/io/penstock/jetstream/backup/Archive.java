@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.jetstream.config.StateLimits;
 import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JsException;
@@ -221,7 +222,7 @@ final class Archive {
             throw new ArchiveException("this is not the backup of an MQTT queue: it has no sessions");
         }
         try {
-            into.mqttSessions(entry.body());
+            into.features().mqtt().decode(new ByteReader(entry.body()));
         } catch (IllegalArgumentException | IllegalStateException | IndexOutOfBoundsException e) {
             throw new ArchiveException("the MQTT sessions cannot be read: " + e.getMessage());
         }

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.state.FeatureState;
 import io.penstock.jetstream.state.RestoredStream;
+import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
-import io.penstock.jetstream.state.schema.StoredSchemas;
 import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.jetstream.stream.schema.BundleChecker;
 import io.penstock.protocol.binary.ByteReader;
@@ -14,33 +14,57 @@ import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StreamStateInfo;
+import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.Base64;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * Source positions, schedule times and schemas, in a field of {@code state.json} that other servers ignore. Without
- * it a restore takes the first two from the headers of the messages that are left.
+ * A stream's optional state in a backup. Source positions, schedule times and schemas are in a field of
+ * {@code state.json} that other servers ignore. Without it a restore takes the first two from the headers of the
+ * messages that are left. The sessions of an MQTT queue follow as an entry of their own.
  */
 final class FeatureEntry {
     private static final String FIELD = "penstock";
     private static final int MAX_IDENTITY_CHARS = 64;
 
     private final List<SourcePosition> positions;
-    private final ScheduleIndex schedules;
+    private final Consumer<ByteWriter> schedules;
     private final long schemaGeneration;
     private final byte[] bundle;
+    private final boolean empty;
 
-    /** Freezes the state of now. */
-    FeatureEntry(FeatureState state, StoredSchemas schemas) {
-        this.schemaGeneration = schemas.generation();
-        this.bundle = schemas.bundle();
+    private FeatureEntry(FeatureState state) {
+        this.schemaGeneration = state.schemas().generation();
+        this.bundle = state.schemas().bundle();
         this.positions = state.positions().all();
-        this.schedules = state.schedules().copy();
+        this.schedules = state.schedules().freeze();
+        this.empty = positions.isEmpty() && state.schedules().isEmpty() && schemaGeneration == 0;
+    }
+
+    /**
+     * Freezes the entries that begin a backup. The thread that reads them encodes them.
+     *
+     * @param name the name under which the stream will be restored
+     */
+    static Stream<ArchiveEntry> freeze(StreamMachine machine, String name, StreamStateInfo info, long now) {
+        Stream<ArchiveEntry> state = Stream.of(new FeatureEntry(machine.features()))
+                .map(features -> new ArchiveEntry(ArchiveEntry.STATE, now, 0, 0, features.addedTo(info)));
+        if (!name.equals(MqttStreams.QUEUE) || !name.equals(machine.config().name())) {
+            return state;
+        }
+        int capacity = Math.toIntExact(4096 + machine.features().mqtt().encodedBytes());
+        return Stream.concat(state, Stream.of(machine.features().mqtt().freeze()).map(frozen -> {
+            ByteWriter out = new ByteWriter(capacity);
+            frozen.accept(out);
+            return new ArchiveEntry(ArchiveEntry.MQTT_SESSIONS, now, 0, 0, out.toBytes());
+        }));
     }
 
     /** The body of {@code state.json}. Any thread. */
-    byte[] addedTo(StreamStateInfo info) {
-        if (positions.isEmpty() && schedules.isEmpty() && schemaGeneration == 0) {
+    private byte[] addedTo(StreamStateInfo info) {
+        if (empty) {
             return JetStreamJson.write(info);
         }
         ObjectNode state = JetStreamJson.tree(info);
@@ -48,7 +72,7 @@ final class FeatureEntry {
         ArrayNode sources = own.putArray("sources");
         positions.forEach(position -> sources.add(JetStreamJson.tree(position)));
         ByteWriter times = new ByteWriter(1024);
-        schedules.encode(times);
+        schedules.accept(times);
         own.put("schedules", Base64.getEncoder().encodeToString(times.toBytes()));
         if (schemaGeneration > 0) {
             ObjectNode schemas = own.putObject("schemas").put("generation", schemaGeneration);
@@ -65,7 +89,7 @@ final class FeatureEntry {
             throw new ArchiveException(ArchiveEntry.STATE + ": the schemas have no generation");
         }
         try {
-            into.schemas(generation, BundleChecker.normalise(schemas.path("bundle")));
+            into.features().schemas().set(generation, BundleChecker.normalise(schemas.path("bundle")));
         } catch (JsException e) {
             throw new ArchiveException(ArchiveEntry.STATE + ": " + e.error().description());
         }
@@ -89,11 +113,16 @@ final class FeatureEntry {
                     Math.max(0, source.path("time").asLong()),
                     Archive.number(source, "stored_at")));
         }
+        ScheduleIndex schedules = into.features().schedules();
         try {
             ByteReader times = new ByteReader(
                     Base64.getDecoder().decode(own.path("schedules").asText()));
             for (long left = times.hasMore() ? times.varint() : 0; left > 0; left--) {
-                into.due(times.varint(), Math.max(ScheduleIndex.UNPLANNED, times.varint()));
+                long sequence = times.varint();
+                long due = Math.max(ScheduleIndex.UNPLANNED, times.varint());
+                if (schedules.dueOf(sequence) != ScheduleIndex.ABSENT) {
+                    schedules.put(sequence, due);
+                }
             }
         } catch (IllegalArgumentException | IllegalStateException | IndexOutOfBoundsException e) {
             throw new ArchiveException(ArchiveEntry.STATE + ": the times of the schedules cannot be read");

@@ -4,7 +4,6 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamStateInfo;
-import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.storage.FrozenMessages;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
@@ -60,10 +59,7 @@ public final class KeptArchive implements AutoCloseable {
     /** The backup from its beginning, for a stream of this name. */
     InputStream read(String name) {
         FrozenMessages messages = machine.store().freeze();
-        byte[] state = new FeatureEntry(machine.features(), machine.schemas()).addedTo(state(messages.state()));
-        Stream<ArchiveEntry> head = Stream.concat(
-                Stream.of(new ArchiveEntry(ArchiveEntry.STATE, 0, 0, 0, state)),
-                name.equals(MqttStreams.QUEUE) ? Snapshots.mqttSessions(machine, 0) : Stream.empty());
+        Stream<ArchiveEntry> head = FeatureEntry.freeze(machine, name, state(messages.state()), 0);
         Stream<ArchiveEntry> consumers = machine.consumers().stream().map(each -> ConsumerEntry.write(each, 0));
         return new Encoder(Stream.concat(head, consumers).iterator(), messages);
     }

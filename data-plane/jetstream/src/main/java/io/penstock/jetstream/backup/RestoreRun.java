@@ -15,6 +15,7 @@ import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.StreamSet;
+import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.part.StatePart;
 import io.penstock.jetstream.stream.schema.SchemaChange;
 import io.penstock.protocol.binary.ByteWriter;
@@ -214,10 +215,10 @@ final class RestoreRun {
         RestoredStream rest =
                 new RestoredStream(account.name(), config, control.loop().now());
         archive.verify(config, rest, terms.rules(), terms.consumers(), RestoreRun::size);
-        if (rest.hasSchemas() && !terms.schemas()) {
+        if (rest.features().has(StateKind.SCHEMAS) && !terms.schemas()) {
             throw new RefusedException(SchemaChange.notUpgraded());
         }
-        if (rest.hasMqttSessions() && !terms.mqtt()) {
+        if (rest.features().has(StateKind.MQTT_SESSIONS) && !terms.mqtt()) {
             throw new ArchiveException("MQTT sessions need all servers of the cluster to be upgraded");
         }
         byte[] end = archive.end(rest, config);

@@ -7,12 +7,10 @@ import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.stream.StreamLeader;
-import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamStateInfo;
-import io.penstock.protocol.mqtt.MqttStreams;
 import io.penstock.storage.FrozenMessages;
 import io.penstock.storage.StorageException;
 import java.util.Collection;
@@ -63,10 +61,8 @@ public final class Snapshots {
         int consumers = request.noConsumers() ? 0 : machine.consumers().size();
         StreamStateInfo state = show.apply(frozen, consumers);
         Stream<ArchiveEntry> head = Stream.concat(
-                Stream.of(new FeatureEntry(machine.features(), machine.schemas()))
-                        .map(features -> new ArchiveEntry(ArchiveEntry.STATE, now, 0, 0, features.addedTo(state))),
-                Stream.concat(
-                        mqttSessions(machine, now), request.noConsumers() ? Stream.empty() : consumers(stream, now)));
+                FeatureEntry.freeze(machine, name, state, now),
+                request.noConsumers() ? Stream.empty() : consumers(stream, now));
         StreamStateInfo shown = show.apply(frozen, machine.consumers().size());
         answer.accept(shown);
         ObjectNode begun = JetStreamJson.object();
@@ -84,19 +80,6 @@ public final class Snapshots {
             account.advisories().backup(COMPLETE, name, ended, origin);
         });
         stream.attach(run);
-    }
-
-    /** Freezes the sessions of an MQTT queue now. The backup's thread encodes them. */
-    static Stream<ArchiveEntry> mqttSessions(StreamMachine machine, long now) {
-        if (!machine.config().name().equals(MqttStreams.QUEUE)) {
-            return Stream.empty();
-        }
-        int capacity = Math.toIntExact(4096 + machine.mqtt().encodedBytes());
-        return Stream.of(machine.mqtt().freeze()).map(frozen -> {
-            ByteWriter out = new ByteWriter(capacity);
-            frozen.accept(out);
-            return new ArchiveEntry(ArchiveEntry.MQTT_SESSIONS, now, 0, 0, out.toBytes());
-        });
     }
 
     /** Freezes the consumers now. The backup's thread encodes them as it reads the answer. */

@@ -1,41 +1,134 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.archive.ArchiveMap;
 import io.penstock.jetstream.state.consumer.ProducerSequences;
+import io.penstock.jetstream.state.feature.MessageHolder;
+import io.penstock.jetstream.state.feature.OptionalState;
+import io.penstock.jetstream.state.feature.StateKind;
+import io.penstock.jetstream.state.mqtt.MqttSessionTable;
+import io.penstock.jetstream.state.part.ReceivedParts;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
+import io.penstock.jetstream.state.schema.StoredSchemas;
 import io.penstock.jetstream.state.source.SourcePositions;
-import io.penstock.protocol.binary.ByteReader;
-import io.penstock.protocol.binary.ByteWriter;
-import java.util.function.Consumer;
+import io.penstock.storage.StreamStore;
+import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 
-/**
- * The state that only some streams have. Checkpoints and moves carry it only while there is any, so that all other
- * streams keep the bytes and digests of the release before.
- */
-public record FeatureState(SourcePositions positions, ScheduleIndex schedules, ProducerSequences producers) {
-    FeatureState() {
-        this(new SourcePositions(), new ScheduleIndex(), new ProducerSequences());
+/** One stream's state of every {@link StateKind}. */
+public final class FeatureState {
+    private static final StateKind[] KINDS = StateKind.values();
+
+    private final ReceivedParts parts = new ReceivedParts();
+    private final StoredSchemas schemas = new StoredSchemas();
+    private final SourcePositions positions = new SourcePositions();
+    private final ScheduleIndex schedules = new ScheduleIndex();
+    private final ProducerSequences producers = new ProducerSequences();
+    private final ArchiveMap archive;
+    private final StreamStore store;
+    private final ObjLongConsumer<String> remover;
+
+    /** Null in all streams but MQTT queues. */
+    private MqttSessionTable mqtt;
+
+    /** @param remover removes a message, given its subject and sequence */
+    FeatureState(StreamStore store, ObjLongConsumer<String> remover) {
+        this.store = store;
+        this.remover = remover;
+        this.archive = new ArchiveMap(store);
     }
 
-    boolean isEmpty() {
-        return positions.isEmpty() && schedules.isEmpty() && producers.isEmpty();
+    /** Makes no call through the interface, because the sizes are read for every batch of publishes. */
+    public boolean has(StateKind kind) {
+        return switch (kind) {
+            case IMPORT_PARTS -> parts.length() > 0;
+            case MQTT_SESSIONS -> mqtt != null && mqtt.exists();
+            case SCHEMAS -> schemas.exists();
+            case ARCHIVE -> archive.exists();
+            case POSITIONS -> !positions.isEmpty();
+            case SCHEDULES -> !schedules.isEmpty();
+            case PRODUCERS -> !producers.isEmpty();
+        };
     }
 
-    /** The present state, to be encoded later by any thread. */
-    Consumer<ByteWriter> freeze() {
-        return positions.freeze().andThen(schedules.copy()::encode).andThen(producers.freeze());
+    public OptionalState of(StateKind kind) {
+        return switch (kind) {
+            case IMPORT_PARTS -> parts;
+            case MQTT_SESSIONS -> mqtt();
+            case SCHEMAS -> schemas;
+            case ARCHIVE -> archive;
+            case POSITIONS -> positions;
+            case SCHEDULES -> schedules;
+            case PRODUCERS -> producers;
+        };
     }
 
-    void decode(ByteReader in) {
-        positions.decode(in);
-        schedules.decode(in);
-        producers.decode(in);
+    /** Null while the consumers decide which messages are needed. */
+    MessageHolder holder() {
+        return has(StateKind.MQTT_SESSIONS) ? mqtt : null;
     }
 
-    long digest(long sum) {
-        return producers.digest(schedules.digest(positions.digest(sum)));
+    /** The oldest format that holds the stream's state of the included kinds; 0 when it has none. */
+    int format(Predicate<StateKind> included) {
+        for (StateKind kind : KINDS) {
+            if (has(kind) && included.test(kind)) {
+                return kind.format();
+            }
+        }
+        return 0;
+    }
+
+    long digest(long start) {
+        long sum = start;
+        for (StateKind kind : KINDS) {
+            sum = has(kind) ? of(kind).digest(sum) : sum;
+        }
+        return sum;
     }
 
     long memoryBytes() {
-        return positions.memoryBytes() + schedules.memoryBytes() + producers.memoryBytes();
+        long bytes = 0;
+        for (StateKind kind : KINDS) {
+            bytes += has(kind) ? of(kind).memoryBytes() : 0;
+        }
+        return bytes;
+    }
+
+    long encodedBytes(Predicate<StateKind> included) {
+        long bytes = 0;
+        for (StateKind kind : KINDS) {
+            bytes += has(kind) && included.test(kind) ? of(kind).encodedBytes() : 0;
+        }
+        return bytes;
+    }
+
+    ReceivedParts parts() {
+        return parts;
+    }
+
+    public MqttSessionTable mqtt() {
+        if (mqtt == null) {
+            mqtt = new MqttSessionTable(store, remover);
+        }
+        return mqtt;
+    }
+
+    public StoredSchemas schemas() {
+        return schemas;
+    }
+
+    ArchiveMap archive() {
+        return archive;
+    }
+
+    public SourcePositions positions() {
+        return positions;
+    }
+
+    public ScheduleIndex schedules() {
+        return schedules;
+    }
+
+    public ProducerSequences producers() {
+        return producers;
     }
 }

@@ -7,6 +7,7 @@ import io.penstock.jetstream.state.consumer.ProducerSequences;
 import io.penstock.jetstream.state.mqtt.MqttApplier;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
+import io.penstock.jetstream.state.mqtt.MqttSessionTable;
 import io.penstock.jetstream.state.part.StatePart;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
@@ -117,11 +118,11 @@ public final class RecordApplier {
     }
 
     private ApplyResult mqtt(StreamMachine stream, long now, MqttRecord record) {
-        boolean sweeping = stream.mqtt().sweepUnfinished();
+        MqttSessionTable sessions = stream.features().mqtt();
+        boolean sweeping = sessions.sweepUnfinished();
         stream.messages().touched();
-        MqttOutcome outcome =
-                new MqttApplier(stream.mqtt(), now, message -> enqueue(stream, now, message)).apply(record);
-        if (!sweeping && stream.mqtt().sweepUnfinished()) {
+        MqttOutcome outcome = new MqttApplier(sessions, now, message -> enqueue(stream, now, message)).apply(record);
+        if (!sweeping && sessions.sweepUnfinished()) {
             stream.listener().cleanupDeferred();
         }
         return new ApplyResult.Mqtt(outcome);

@@ -2,10 +2,8 @@ package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.consumer.ConsumerProgress;
 import io.penstock.jetstream.state.header.PublishHeaders;
-import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePosition;
-import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
@@ -70,8 +68,8 @@ public final class RestoredStream {
         if (config.mirror() != null) {
             position = new SourcePosition(Source.MIRROR_KEY, "", sequence, timestampNanos, sequence);
         }
-        if (position != null && scratch.sources().containsKey(position.key())) {
-            scratch.features().positions().put(position);
+        if (position != null) {
+            position(position);
         }
         if (config.allowMsgSchedules() || config.mirror() != null) {
             long scheduler = headers.scheduler == null ? 0 : scheduled.getOrDefault(headers.scheduler, 0L);
@@ -89,28 +87,9 @@ public final class RestoredStream {
         }
     }
 
-    /** Takes the time that the archive states for a schedule, after its messages. */
-    public void due(long sequence, long due) {
-        ScheduleIndex schedules = scratch.features().schedules();
-        if (schedules.dueOf(sequence) != ScheduleIndex.ABSENT) {
-            schedules.put(sequence, due);
-        }
-    }
-
-    public void schemas(long generation, byte[] bundle) {
-        scratch.schemas().set(generation, bundle);
-    }
-
-    public void mqttSessions(byte[] encoded) {
-        scratch.mqtt().decode(new ByteReader(encoded));
-    }
-
-    public boolean hasMqttSessions() {
-        return scratch.messages().hasMqtt();
-    }
-
-    public boolean hasSchemas() {
-        return scratch.schemas().exists();
+    /** The optional state, to be filled with what the archive states. */
+    public FeatureState features() {
+        return scratch.features();
     }
 
     /** The body of the record that makes the stream whole, once its messages are there. */

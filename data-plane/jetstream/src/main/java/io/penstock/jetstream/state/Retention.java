@@ -3,6 +3,7 @@ package io.penstock.jetstream.state;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ConsumerTable;
 import io.penstock.jetstream.state.consumer.StartSearches;
+import io.penstock.jetstream.state.feature.MessageHolder;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -108,8 +109,8 @@ final class Retention {
             if (left == 0) {
                 return false;
             }
-            if (stream.hasMqtt()) {
-                stream.mqtt().discarding(store.state().firstSequence());
+            if (holder() != null) {
+                holder().discarding(store.state().firstSequence());
                 stream.touched();
             }
             stream.remove(store.state().firstSequence(), null, false);
@@ -155,10 +156,14 @@ final class Retention {
 
     // --- interest -------------------------------------------------------------------------------------------------
 
-    /** Whether some consumer or MQTT session waits for messages on this subject. */
+    private MessageHolder holder() {
+        return stream.features().holder();
+    }
+
+    /** Whether some consumer or the {@link MessageHolder} waits for messages on this subject. */
     boolean hasInterest(String subject) {
         return consumers.byFilter().anyMatching(subject, _ -> true)
-                || (stream.hasMqtt() && stream.mqtt().needs(Long.MAX_VALUE, subject));
+                || (holder() != null && holder().needs(Long.MAX_VALUE, subject));
     }
 
     /** A consumer is done with a message. */
@@ -178,8 +183,8 @@ final class Retention {
     }
 
     private void removeUnlessNeeded(long sequence) {
-        if (stream.hasMqtt()) {
-            // The sessions alone decide what an MQTT queue keeps.
+        if (holder() != null) {
+            // The holder alone decides what its stream keeps.
             return;
         }
         searches.finishFor(sequence);
@@ -224,7 +229,7 @@ final class Retention {
     private void sweep() {
         RetentionPolicy policy = stream.config().retention();
         if (policy == RetentionPolicy.LIMITS
-                || stream.hasMqtt()
+                || holder() != null
                 || (policy == RetentionPolicy.WORKQUEUE && consumers.size() == 0)) {
             sweepFrom = 0;
         } else if (consumers.size() == 0) {
@@ -268,9 +273,9 @@ final class Retention {
         return trimAfter != null || trimming || sweepFrom > 0;
     }
 
-    /** Whether a {@link RecordType#CLEANUP} has messages to check. The sweep of an MQTT queue moves with it unfinished. */
+    /** Whether a {@link RecordType#CLEANUP} has messages to check. A holder's unfinished sweep moves with its stream. */
     boolean cleanupDue() {
-        return unfinished() || (stream.hasMqtt() && stream.mqtt().sweepUnfinished());
+        return unfinished() || (holder() != null && holder().sweepUnfinished());
     }
 
     void finish() {
@@ -281,8 +286,8 @@ final class Retention {
 
     void slice() {
         slice(false);
-        if (stream.hasMqtt()) {
-            stream.mqtt().sweep(SLICE);
+        if (holder() != null) {
+            holder().sweep(SLICE);
         }
     }
 

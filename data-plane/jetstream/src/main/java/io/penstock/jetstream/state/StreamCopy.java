@@ -1,5 +1,7 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.feature.StateKind;
+import io.penstock.jetstream.state.feature.StateKind.Transfer;
 import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.part.StatePart;
 import io.penstock.protocol.SubjectFilter;
@@ -10,9 +12,11 @@ import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * How a stream gets from one group to another, as bodies of records: first its messages piece by piece, while the stream
@@ -21,8 +25,7 @@ import java.util.function.Supplier;
  * <pre>
  *   first sequence | last sequence | last time | ranges | (from, length)* missing between first and last
  *   | configuration, consumers, message ids and ends of life | whether limits may be exceeded, absent for no
- *   | the {@link FeatureState}, absent while it is empty and last | the schemas, absent if never set and last
- *   | the MQTT sessions, absent in other streams than a queue
+ *   | the {@link StateKind}s that move, oldest format first, up to the last format that the stream needs
  * </pre>
  */
 public final class StreamCopy {
@@ -30,7 +33,16 @@ public final class StreamCopy {
     /** The largest rest below cluster version 8, where it is one record. */
     public static final int MAX_REST_BYTES = 64 << 20;
 
+    private static final List<StateKind> MOVED = Stream.of(StateKind.values())
+            .filter(StreamCopy::moves)
+            .sorted(Comparator.comparingInt(StateKind::format))
+            .toList();
+
     private StreamCopy() {}
+
+    static boolean moves(StateKind kind) {
+        return kind.survives(Transfer.MOVE);
+    }
 
     /** Whether a move must wait, because the rest is too large. A fenced stream does not wait. */
     public static boolean mustWait(StreamMachine stream, int maxBytes) {
@@ -65,32 +77,24 @@ public final class StreamCopy {
         return withState(out.varint(count).raw(ranges), stream, false);
     }
 
-    private static boolean hasFeatures(StreamMachine stream) {
-        return !stream.features().isEmpty()
-                || stream.schemas().exists()
-                || stream.messages().hasMqtt();
-    }
-
     static Supplier<byte[]> withState(ByteWriter head, StreamMachine stream, boolean mayExceedLimits) {
         Consumer<ByteWriter> whole = stream.freezeWhole();
         List<Consumer<ByteWriter>> tail = new ArrayList<>();
-        if (mayExceedLimits || hasFeatures(stream)) {
+        FeatureState features = stream.features();
+        int format = features.format(StreamCopy::moves);
+        if (mayExceedLimits || format > 0) {
             tail.add(out -> out.bool(mayExceedLimits));
         }
-        if (hasFeatures(stream)) {
-            tail.add(stream.features().freeze());
+        for (StateKind kind : MOVED) {
+            if (kind.format() <= format) {
+                tail.add(features.of(kind).freeze());
+            }
         }
-        if (stream.schemas().exists() || stream.messages().hasMqtt()) {
-            tail.add(stream.schemas().freeze());
-        }
-        if (stream.messages().hasMqtt()) {
-            tail.add(stream.mqtt().freeze());
-        }
-        long sessionBytes = stream.messages().hasMqtt() ? stream.mqtt().encodedBytes() : 0;
+        long tailBytes = features.encodedBytes(StreamCopy::moves);
         return () -> {
             ByteWriter block = new ByteWriter(4096);
             whole.accept(block);
-            ByteWriter out = new ByteWriter(Math.toIntExact(sessionBytes + head.length() + block.length() + 4096));
+            ByteWriter out = new ByteWriter(Math.toIntExact(tailBytes + head.length() + block.length() + 4096));
             out.raw(head).varint(block.length()).raw(block);
             tail.forEach(field -> field.accept(out));
             return out.toBytes();
@@ -123,23 +127,23 @@ public final class StreamCopy {
     }
 
     public static boolean accepts(StreamMachine stream, StatePart part) {
-        return stream.messages().parts().accepts(part);
+        return stream.features().parts().accepts(part);
     }
 
     static void takePart(StreamMachine stream, StatePart part) {
         if (!accepts(stream, part)) {
             throw JsError.STREAM_GENERAL_ERROR.raise("a part of the stream's state is out of order");
         }
-        stream.messages().parts().add(part);
+        stream.features().parts().add(part);
         stream.messages().touched();
         if (part.isLast()) {
-            takeRest(stream, new ByteReader(stream.messages().parts().take()));
+            takeRest(stream, new ByteReader(stream.features().parts().take()));
         }
     }
 
     static void takeRest(StreamMachine stream, ByteReader in) {
         // An earlier leader may have begun to send parts.
-        var _ = stream.messages().parts().take();
+        var _ = stream.features().parts().take();
         StreamStore store = stream.store();
         long first = in.varint();
         long last = in.varint();
@@ -165,14 +169,10 @@ public final class StreamCopy {
         ByteReader whole = new ByteReader(in.array(), in.position(), in.position() + length);
         in.skip(length);
         boolean mayExceedLimits = in.hasMore() && in.bool();
-        if (in.hasMore()) {
-            stream.features().decode(in);
-        }
-        if (in.hasMore()) {
-            stream.schemas().decode(in);
-        }
-        if (in.hasMore()) {
-            stream.mqtt().decode(in);
+        for (StateKind kind : MOVED) {
+            if (in.hasMore()) {
+                stream.features().of(kind).decode(in);
+            }
         }
         stream.adopt(whole);
         if (mayExceedLimits) {

@@ -8,7 +8,6 @@ import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.jetstream.state.index.LostSequences;
 import io.penstock.jetstream.state.index.SequenceBitmap;
-import io.penstock.jetstream.state.mqtt.MqttSessionTable;
 import io.penstock.jetstream.state.schema.StoredSchemas;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.SubjectFilter;
@@ -63,7 +62,6 @@ public final class StreamMachine implements Checkpointed {
     private final boolean replicated;
 
     private final DedupeWindow dedupe = new DedupeWindow();
-    private final StoredSchemas schemas = new StoredSchemas();
     private final ConsumerTable consumers;
     private final StartSearches searches;
     private final StreamMessages messages;
@@ -100,7 +98,7 @@ public final class StreamMachine implements Checkpointed {
         this.retention = new Retention(messages, consumers, searches);
         this.intake = new MessageIntake(messages, dedupe, retention);
         this.consumerRecords = new StreamConsumers(messages, consumers, searches, retention);
-        this.encoding = new StateEncoding(messages, consumers, dedupe, retention, schemas);
+        this.encoding = new StateEncoding(messages, consumers, dedupe, retention);
         configure(config);
         if (config.firstSeq() > 1 && store.state().lastSequence() == 0) {
             store.skip(config.firstSeq() - 1, created);
@@ -217,15 +215,11 @@ public final class StreamMachine implements Checkpointed {
     }
 
     public StoredSchemas schemas() {
-        return schemas;
-    }
-
-    public MqttSessionTable mqtt() {
-        return messages.mqtt();
+        return features().schemas();
     }
 
     public ArchiveMap archive() {
-        return messages.archive();
+        return features().archive();
     }
 
     /** The bytes of the held messages that are in objects. Equal on all replicas; constant time. */
@@ -458,8 +452,8 @@ public final class StreamMachine implements Checkpointed {
         long sum = messages.rolling() * 31 + state.messages();
         sum = (sum * 31 + state.bytes()) * 31 + state.firstSequence();
         sum = (sum * 31 + state.lastSequence()) * 31 + state.subjects();
-        sum = (sum * 31 + version()) * 31 + phase().code() + (messages.hasMqtt() ? mqtt().digest() : 0);
-        return consumers.digest(features().digest(archive().digest(schemas.digest(sum))));
+        sum = (sum * 31 + version()) * 31 + phase().code();
+        return consumers.digest(features().digest(sum));
     }
 
     /** A number that two equal states share: state, messages and consumers. */
@@ -516,25 +510,20 @@ public final class StreamMachine implements Checkpointed {
      * differs between replicas.
      */
     public long memoryBytes() {
-        long indexes = dedupe.memoryBytes()
-                + messages.expiry().memoryBytes()
-                + lost().memoryBytes()
-                + archive().memoryBytes()
-                + schemas.bundle().length
-                + messages.parts().memoryBytes()
-                + (messages.hasMqtt() ? mqtt().memoryBytes() : 0)
-                + features().memoryBytes();
+        return coreBytes() + store.memoryBytes() + dedupe.memoryBytes() + features().memoryBytes();
+    }
+
+    /** Estimates what a move carries beside the messages. */
+    public long encodedBytes() {
+        return coreBytes() + dedupe.encodedBytes() + features().encodedBytes(StreamCopy::moves);
+    }
+
+    /** The state whose heap also serves as the estimate of its encoding. */
+    private long coreBytes() {
         long ofConsumers = consumers.memoryBytes()
                 + (long) consumers.size() * StateEncoding.CONSUMER_BYTES
                 + searches.memoryBytes();
-        return FIXED_BYTES + store.memoryBytes() + indexes + ofConsumers;
-    }
-
-    /** Estimates the length of {@link #freezeWhole} and of the features' state. */
-    public long encodedBytes() {
-        long notEncoded = store.memoryBytes() + archive().memoryBytes();
-        notEncoded += messages.hasMqtt() ? mqtt().memoryBytes() - mqtt().encodedBytes() : 0;
-        return memoryBytes() - notEncoded - dedupe.memoryBytes() + dedupe.encodedBytes();
+        return FIXED_BYTES + messages.expiry().memoryBytes() + lost().memoryBytes() + ofConsumers;
     }
 
     /** By how much {@link #memoryBytes} will grow with a new consumer. */

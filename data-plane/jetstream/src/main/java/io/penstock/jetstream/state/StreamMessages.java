@@ -1,13 +1,10 @@
 package io.penstock.jetstream.state;
 
-import io.penstock.jetstream.state.archive.ArchiveMap;
 import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.index.ExpiryIndex;
 import io.penstock.jetstream.state.index.LostSequences;
-import io.penstock.jetstream.state.mqtt.MqttSessionTable;
-import io.penstock.jetstream.state.part.ReceivedParts;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.InvalidTransformException;
@@ -40,17 +37,12 @@ final class StreamMessages {
     private final StreamStore store;
     private final boolean replicated;
     private final StartSearches searches;
-    private final ArchiveMap archive;
     private final ExpiryIndex expiry = new ExpiryIndex();
     private final LostSequences lost = new LostSequences();
 
-    private final ReceivedParts parts = new ReceivedParts();
-    private final FeatureState features = new FeatureState();
-    private final ScheduleIndex schedules = features.schedules();
+    private final FeatureState features;
+    private final ScheduleIndex schedules;
     private Map<String, Source> sources = Map.of();
-
-    /** Null in all streams but MQTT queues. */
-    private MqttSessionTable mqtt;
 
     private StreamConfig config;
     private SubjectTransform transform;
@@ -67,7 +59,8 @@ final class StreamMessages {
         this.store = store;
         this.replicated = replicated;
         this.searches = searches;
-        this.archive = new ArchiveMap(store);
+        this.features = new FeatureState(store, (subject, sequence) -> remove(sequence, subject, false));
+        this.schedules = features.schedules();
     }
 
     void configure(StreamConfig next) {
@@ -143,7 +136,7 @@ final class StreamMessages {
             rolling = (rolling + Hashing.hash(sequence)) & Long.MAX_VALUE;
         }
         if (erase) {
-            archive.erased(sequence);
+            features.archive().erased(sequence);
         }
         expiry.removed(sequence);
         schedules.remove(sequence);
@@ -312,26 +305,6 @@ final class StreamMessages {
 
     LostSequences lost() {
         return lost;
-    }
-
-    ArchiveMap archive() {
-        return archive;
-    }
-
-    MqttSessionTable mqtt() {
-        if (mqtt == null) {
-            mqtt = new MqttSessionTable(store, (subject, sequence) -> remove(sequence, subject, false));
-        }
-        return mqtt;
-    }
-
-    /** Empty except near the end of an import. */
-    ReceivedParts parts() {
-        return parts;
-    }
-
-    boolean hasMqtt() {
-        return mqtt != null && mqtt.exists();
     }
 
     FeatureState features() {

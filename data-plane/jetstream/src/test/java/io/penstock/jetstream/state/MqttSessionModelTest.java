@@ -93,7 +93,7 @@ class MqttSessionModelTest {
                     expected = encoded(frozen);
                     moving.move();
                     assertThat(encoded(moving.table().freeze())).isEqualTo(expected);
-                    assertThat(moving.table().digest()).isEqualTo(queue.table().digest());
+                    assertThat(moving.table().digest(0)).isEqualTo(queue.table().digest(0));
                 }
                 check();
             }

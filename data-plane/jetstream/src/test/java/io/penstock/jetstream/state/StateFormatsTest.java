@@ -5,6 +5,7 @@ import static io.penstock.jetstream.state.TestingStates.assertRecorded;
 import static io.penstock.jetstream.state.TestingStates.recorded;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.StorageType;
@@ -12,6 +13,7 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.store.MemoryStreamStore;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -21,28 +23,28 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checkpoints, moves and digests keep their recorded bytes, because nodes of other releases read and compare them. */
 class StateFormatsTest {
-    private static final List<String> ALL =
-            List.of("IMPORT_PARTS", "MQTT_SESSIONS", "SCHEMAS", "ARCHIVE", "POSITIONS", "SCHEDULES", "PRODUCERS");
+    /** The kinds of format 7. A later kind must not change their bytes. */
+    private static final List<StateKind> ALL = List.copyOf(EnumSet.range(StateKind.IMPORT_PARTS, StateKind.PRODUCERS));
 
     static Stream<Arguments> streams() {
         return Stream.concat(
-                TestingStates.KINDS.stream().map(kind -> arguments(kind.toString(), List.of(kind))),
+                Stream.of(StateKind.values()).map(kind -> arguments(kind.name(), List.of(kind))),
                 Stream.of(arguments("none", List.of()), arguments("all", ALL)));
     }
 
     static Stream<Arguments> streamsInMemory() {
         return Stream.of(
-                arguments("producers", List.of("PRODUCERS")),
-                arguments("schemas-and-producers", List.of("SCHEMAS", "PRODUCERS")),
+                arguments("producers", List.of(StateKind.PRODUCERS)),
+                arguments("schemas-and-producers", List.of(StateKind.SCHEMAS, StateKind.PRODUCERS)),
                 arguments("all", ALL));
     }
 
-    private static StreamMachine empty(List<String> kinds) {
+    private static StreamMachine empty(List<StateKind> kinds) {
         String fields = kinds.stream().map(TestingStates::config).collect(Collectors.joining());
         return TestingRecords.stream(fields + "'subjects':['s.*'],'duplicate_window':5000000000", true);
     }
 
-    private static StreamMachine filled(StreamMachine stream, List<String> kinds) {
+    private static StreamMachine filled(StreamMachine stream, List<StateKind> kinds) {
         TestingRecords.apply(stream, START, TestingRecords.consumer("c", "'ack_policy':'explicit'"));
         kinds.forEach(kind -> TestingStates.add(kind, stream));
         return stream;
@@ -54,7 +56,7 @@ class StateFormatsTest {
 
     @ParameterizedTest
     @MethodSource("streams")
-    void checkpointsAndDigests(String name, List<String> kinds) throws IOException {
+    void checkpointsAndDigests(String name, List<StateKind> kinds) throws IOException {
         StreamMachine stream = filled(empty(kinds), kinds);
         assertRecorded("checkpoint." + name, stream.freeze().get());
         assertRecorded("digest." + name, digest(stream));
@@ -67,7 +69,7 @@ class StateFormatsTest {
 
     @ParameterizedTest
     @MethodSource("streamsInMemory")
-    void checkpointsWithoutMessages(String name, List<String> kinds) throws IOException {
+    void checkpointsWithoutMessages(String name, List<StateKind> kinds) throws IOException {
         StreamConfig config =
                 empty(kinds).config().toBuilder().storage(StorageType.MEMORY).build();
         StreamStore file = new MemoryStreamStore();
@@ -81,7 +83,7 @@ class StateFormatsTest {
 
     @ParameterizedTest
     @MethodSource("streams")
-    void moves(String name, List<String> kinds) {
+    void moves(String name, List<StateKind> kinds) {
         StreamMachine source = filled(empty(kinds), kinds);
         assertRecorded("move." + name, StreamCopy.rest(source).get());
 

@@ -43,7 +43,7 @@ final class TestingQueue {
     }
 
     MqttSessionTable table() {
-        return machine.mqtt();
+        return machine.features().mqtt();
     }
 
     MqttOutcome apply(MqttRecord record) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.jetstream.state.TestingRecords.Entry;
 import io.penstock.jetstream.state.archive.ArchiveRecord;
 import io.penstock.jetstream.state.consumer.ProducerSequence;
+import io.penstock.jetstream.state.feature.StateKind;
 import io.penstock.jetstream.state.mqtt.MqttDrop;
 import io.penstock.jetstream.state.mqtt.MqttOwner;
 import io.penstock.jetstream.state.mqtt.MqttRecord;
@@ -29,42 +30,38 @@ import java.util.function.Consumer;
 
 /** A sample of each kind of optional state, and the bytes that were recorded for the samples. */
 public final class TestingStates {
-    public static final List<String> KINDS =
-            List.of("IMPORT_PARTS", "MQTT_SESSIONS", "SCHEMAS", "ARCHIVE", "POSITIONS", "SCHEDULES", "PRODUCERS");
-
     private static final Properties RECORDED = load();
 
     private TestingStates() {}
 
     /** The fields of the configuration that a kind needs, each followed by a comma. JSON with single quotes. */
-    public static String config(String kind) {
+    public static String config(StateKind kind) {
         return switch (kind) {
-            case "POSITIONS" -> "'sources':[{'name':'O'}],";
-            case "SCHEDULES" -> "'allow_msg_schedules':true,";
+            case POSITIONS -> "'sources':[{'name':'O'}],";
+            case SCHEDULES -> "'allow_msg_schedules':true,";
             default -> "";
         };
     }
 
     /** Gives a stream one message and the sample. The log is bypassed, so a replay cannot bring the state back. */
-    public static void add(String kind, StreamMachine stream) {
+    public static void add(StateKind kind, StreamMachine stream) {
         String subject = stream.config().subjects().stream().findFirst().orElse("s.*").replace("*", "");
         apply(stream, TestingRecords.publish(subject + "a", "Nats-Msg-Id: " + kind + "\r\n"));
         sample(kind, subject).accept(stream);
     }
 
-    private static Consumer<StreamMachine> sample(String kind, String subject) {
+    private static Consumer<StreamMachine> sample(StateKind kind, String subject) {
         return switch (kind) {
-            case "IMPORT_PARTS" ->
+            case IMPORT_PARTS ->
                 stream -> StreamCopy.takePart(stream, new StatePart(7, 5, 0, ByteBuffer.wrap(new byte[] {1, 2, 3})));
-            case "MQTT_SESSIONS" ->
+            case MQTT_SESSIONS ->
                 mqtt(new MqttRecord.Attach("c", new MqttOwner("n1", 1), false, 3600, new byte[] {7}, 5, 10))
                         .andThen(mqtt(new MqttRecord.Dropped(MqttDrop.DEAD_LETTER_DISCARDED, 3)));
-            case "SCHEMAS" -> applying(RecordType.SCHEMAS, StoredSchemas.change(0, 4, bundle()));
-            case "ARCHIVE" -> applying(RecordType.ARCHIVE, ArchiveRecord.begin("folder/"));
-            case "POSITIONS" -> stream -> apply(stream, position(stream));
-            case "SCHEDULES" -> stream -> apply(stream, schedule(subject));
-            case "PRODUCERS" -> applying(RecordType.PUBLISH_ONCE, produced(subject));
-            default -> throw new AssertionError(kind);
+            case SCHEMAS -> applying(RecordType.SCHEMAS, StoredSchemas.change(0, 4, bundle()));
+            case ARCHIVE -> applying(RecordType.ARCHIVE, ArchiveRecord.begin("folder/"));
+            case POSITIONS -> stream -> apply(stream, position(stream));
+            case SCHEDULES -> stream -> apply(stream, schedule(subject));
+            case PRODUCERS -> applying(RecordType.PUBLISH_ONCE, produced(subject));
         };
     }
 
@@ -116,7 +113,7 @@ public final class TestingStates {
     }
 
     public static byte[] recorded(String name) {
-        return HexFormat.of().parseHex(RECORDED.getProperty(name));
+        return HexFormat.of().parseHex(RECORDED.getProperty(name, ""));
     }
 
     private static Properties load() {

@@ -38,7 +38,7 @@ public final class MqttRequests {
 
     public static void status(ApiCall call, String name) {
         StreamLeader queue = queue(call, name);
-        MqttSessionTable table = queue.machine().mqtt();
+        MqttSessionTable table = queue.machine().features().mqtt();
         ObjectNode fields = JetStreamJson.object()
                 .put("sessions", table.sessionCount())
                 .put("connected", table.connectedCount())
@@ -61,7 +61,7 @@ public final class MqttRequests {
 
     public static void sessions(ApiCall call, String name) throws InvalidJsonException {
         Body body = Calls.optional(call, Body.class, false);
-        MqttSessionTable table = queue(call, name).machine().mqtt();
+        MqttSessionTable table = queue(call, name).machine().features().mqtt();
         ObjectNode fields = JetStreamJson.object();
         ArrayNode page = fields.putArray("sessions");
         if (body.clientId == null) {

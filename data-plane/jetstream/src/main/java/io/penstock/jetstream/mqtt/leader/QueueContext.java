@@ -76,7 +76,7 @@ final class QueueContext {
     }
 
     MqttSessionTable table() {
-        return stream.machine().mqtt();
+        return stream.machine().features().mqtt();
     }
 
     StreamStore store() {

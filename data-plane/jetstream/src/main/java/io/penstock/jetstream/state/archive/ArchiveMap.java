@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state.archive;
 
+import io.penstock.jetstream.state.feature.OptionalState;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -19,7 +20,7 @@ import org.pcollections.TreePSet;
  * The objects that hold a stream's archived messages. The map is replicated and checkpointed, but moves and backups do
  * not carry it. Owned by the group's loop; the collections that it returns are immutable.
  */
-public final class ArchiveMap {
+public final class ArchiveMap implements OptionalState {
     /** After more erasures during one upload, the object is assumed to hold an erased message. */
     static final int MAX_RECENT_ERASURES = 1024;
 
@@ -247,22 +248,20 @@ public final class ArchiveMap {
         return writtenBytes;
     }
 
+    @Override
     public long memoryBytes() {
         return (long) objects.size() * OBJECT_HEAP_BYTES
                 + (long) (recentErasures.size() + withErased.size()) * ERASURE_HEAP_BYTES;
     }
 
-    /** Leaves the digest of a stream without an archive unchanged. */
+    @Override
     public long digest(long sum) {
-        if (!exists()) {
-            return sum;
-        }
         long mixed = ((sum * 31 + folder.hashCode()) * 31 + epoch) * 31 + lastSequence;
         // Earlier releases count no erasures in a tombstone.
         return ((mixed * 31 + objectsHash) * 31 + (tombstone ? 0 : erasures)) * 31 + withErased.size();
     }
 
-    /** The present state, to be encoded later by any thread. */
+    @Override
     public Consumer<ByteWriter> freeze() {
         ByteWriter head = new ByteWriter(64).latin(folder).bool(tombstone);
         head.varint(epoch).varint(lastSequence).varint(erasures);
@@ -277,6 +276,7 @@ public final class ArchiveMap {
         };
     }
 
+    @Override
     public void decode(ByteReader in) {
         folder = in.latin();
         tombstone = in.bool();

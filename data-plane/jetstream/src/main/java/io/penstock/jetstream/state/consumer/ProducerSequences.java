@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state.consumer;
 
+import io.penstock.jetstream.state.feature.OptionalState;
 import io.penstock.jetstream.state.index.LongTable;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -11,7 +12,7 @@ import org.agrona.collections.Hashing;
  * not expire. Beyond
  * {@link #MOST_PRODUCERS}, the producer that was silent longest is forgotten.
  */
-public final class ProducerSequences {
+public final class ProducerSequences implements OptionalState {
     public static final int MOST_PRODUCERS = 65_536;
 
     private static final int NUMBER = 1;
@@ -82,16 +83,17 @@ public final class ProducerSequences {
         return byProducer == null;
     }
 
-    /** Continues a stream's digest; leaves it as it is while there are no producers. */
+    @Override
     public long digest(long sum) {
-        return isEmpty() ? sum : sum * 31 + checksum;
+        return sum * 31 + checksum;
     }
 
+    @Override
     public long memoryBytes() {
         return isEmpty() ? 0 : byProducer.memoryBytes() + byTime.memoryBytes();
     }
 
-    /** The present producers, to be encoded later by any thread. */
+    @Override
     public Consumer<ByteWriter> freeze() {
         LongTable rows = isEmpty() ? LongTable.ofWidth(3) : byProducer.copy();
         return out -> {
@@ -103,6 +105,7 @@ public final class ProducerSequences {
     }
 
     /** Replaces all producers. */
+    @Override
     public void decode(ByteReader in) {
         byProducer = null;
         byTime = null;

@@ -1,5 +1,7 @@
 package io.penstock.jetstream.state.mqtt;
 
+import io.penstock.jetstream.state.feature.MessageHolder;
+import io.penstock.jetstream.state.feature.OptionalState;
 import io.penstock.jetstream.state.index.LongTable;
 import io.penstock.jetstream.state.index.SortedPages;
 import io.penstock.protocol.binary.ByteReader;
@@ -23,7 +25,7 @@ import java.util.stream.Stream;
  * The sessions, shared groups and due wills of one queue, with their indexes and running totals. {@link MqttApplier}
  * changes it. Owned by the group's loop.
  */
-public final class MqttSessionTable {
+public final class MqttSessionTable implements OptionalState, MessageHolder {
     /** Sessions and shared groups together. */
     public static final int MAX_SESSIONS = 100_000;
 
@@ -146,24 +148,25 @@ public final class MqttSessionTable {
 
     // --- retention ------------------------------------------------------------------------------------------------
 
-    /** Whether any session or group needs this message. */
+    @Override
     public boolean needs(long sequence, String subject) {
         return interest.needs(sequence, subject);
     }
 
     /** Counts a message that a limit is about to remove, if it is still needed. */
+    @Override
     public void discarding(long sequence) {
         if (needs(sequence, store.subjectOf(sequence))) {
             countDropped(MqttDrop.QUEUE_FULL, 1, store.state().lastTimestampNanos());
         }
     }
 
-    /** Whether the queue may hold messages of subscriptions that have ended. */
+    @Override
     public boolean sweepUnfinished() {
         return sweep.unfinished();
     }
 
-    /** Checks the next of those messages. */
+    @Override
     public void sweep(int messages) {
         sweep.slice(messages);
     }
@@ -355,20 +358,22 @@ public final class MqttSessionTable {
         return lastId > 0 || !drops.isEmpty();
     }
 
+    @Override
     public long memoryBytes() {
         return memoryBytes;
     }
 
-    /** Estimates what {@link #freeze} writes. */
+    @Override
     public long encodedBytes() {
         return encodedBytes;
     }
 
-    public long digest() {
-        return (digest * 31 + lastId) * 31 + dropped(MqttDrop.QUEUE_FULL);
+    @Override
+    public long digest(long sum) {
+        return sum + (digest * 31 + lastId) * 31 + dropped(MqttDrop.QUEUE_FULL);
     }
 
-    /** The present state, to be encoded later by any thread. */
+    @Override
     public Consumer<ByteWriter> freeze() {
         snapshots++;
         ByteWriter head = new ByteWriter(64).varint(lastId);
@@ -384,7 +389,7 @@ public final class MqttSessionTable {
         };
     }
 
-    /** Fills an empty table. */
+    @Override
     public void decode(ByteReader in) {
         lastId = in.varint();
         if (lastId < 0 || lastId > MAX_ID) {

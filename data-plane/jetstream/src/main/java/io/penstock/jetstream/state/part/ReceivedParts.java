@@ -1,11 +1,12 @@
 package io.penstock.jetstream.state.part;
 
+import io.penstock.jetstream.state.feature.OptionalState;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.function.Consumer;
 
 /** Joins the {@link StatePart}s of one state. Not thread-safe. */
-public final class ReceivedParts {
+public final class ReceivedParts implements OptionalState {
     private static final byte[] EMPTY = {};
 
     /** Each byte is written once, so a checkpoint may read the received ones on another thread. */
@@ -42,10 +43,23 @@ public final class ReceivedParts {
         return length;
     }
 
-    public int memoryBytes() {
+    @Override
+    public long digest(long sum) {
+        // No release has the parts in its digest.
+        return sum;
+    }
+
+    @Override
+    public long memoryBytes() {
         return state.length;
     }
 
+    @Override
+    public long encodedBytes() {
+        return length;
+    }
+
+    @Override
     public Consumer<ByteWriter> freeze() {
         ByteWriter head =
                 new ByteWriter(16).int32(checksum).varint(state.length).varint(length);
@@ -54,6 +68,7 @@ public final class ReceivedParts {
         return out -> out.raw(head).raw(frozen, 0, frozenLength);
     }
 
+    @Override
     public void decode(ByteReader in) {
         checksum = in.int32();
         state = new byte[(int) in.varint()];

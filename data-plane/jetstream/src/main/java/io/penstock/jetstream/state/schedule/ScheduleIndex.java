@@ -1,14 +1,16 @@
 package io.penstock.jetstream.state.schedule;
 
+import io.penstock.jetstream.state.feature.OptionalState;
 import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.index.LongTable;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.schedule.Timing;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
 /** When each schedule of a stream is due, by the sequence of its message. Only the last message of a subject can be one. */
-public final class ScheduleIndex {
+public final class ScheduleIndex implements OptionalState {
     /** The time depends on the rules of a time zone, and the leader has yet to put it into the log. */
     public static final long UNPLANNED = 0;
 
@@ -20,28 +22,13 @@ public final class ScheduleIndex {
         boolean visit(long sequence, long due);
     }
 
-    private LongTable bySequence;
+    private LongTable bySequence = LongTable.ofWidth(2);
 
     /** Pairs of time and sequence. */
-    private LongTable byTime;
+    private LongTable byTime = LongTable.ofPairs();
 
     /** The sum of the hashes of all entries. */
     private long checksum;
-
-    public ScheduleIndex() {
-        this(LongTable.ofWidth(2), LongTable.ofPairs(), 0);
-    }
-
-    private ScheduleIndex(LongTable bySequence, LongTable byTime, long checksum) {
-        this.bySequence = bySequence;
-        this.byTime = byTime;
-        this.checksum = checksum;
-    }
-
-    /** Shares its pages with this index, and may be read by another thread. */
-    public ScheduleIndex copy() {
-        return new ScheduleIndex(bySequence.copy(), byTime.copy(), checksum);
-    }
 
     /**
      * Follows a message that was accepted. It replaces a schedule on its subject, may be one itself, and may be a firing
@@ -147,22 +134,28 @@ public final class ScheduleIndex {
         return bySequence.isEmpty();
     }
 
+    @Override
     public long memoryBytes() {
         return isEmpty() ? 0 : bySequence.memoryBytes() + byTime.memoryBytes();
     }
 
+    @Override
     public long digest(long sum) {
-        return isEmpty() ? sum : sum * 31 + checksum;
+        return sum * 31 + checksum;
     }
 
-    public void encode(ByteWriter out) {
-        out.varint(size());
-        forEachFrom(0, (sequence, due) -> {
-            out.varint(sequence).varint(due);
-            return true;
-        });
+    @Override
+    public Consumer<ByteWriter> freeze() {
+        LongTable rows = bySequence.copy();
+        return out -> {
+            out.varint(rows.size());
+            for (int at = rows.first(); at != LongTable.NONE; at = rows.next(at)) {
+                out.varint(rows.get(at, 0)).varint(rows.get(at, 1));
+            }
+        };
     }
 
+    @Override
     public void decode(ByteReader in) {
         for (long left = in.varint(); left > 0; left--) {
             put(in.varint(), in.varint());

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state.schema;
 
+import io.penstock.jetstream.state.feature.OptionalState;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.OwnError;
@@ -7,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /** A stream's schema bundle and its generation. Apply never parses the bundle, so library upgrades cannot split replicas. */
-public final class StoredSchemas {
+public final class StoredSchemas implements OptionalState {
     /** The expected generation of an unconditional change. */
     public static final long ANY_GENERATION = -1;
 
@@ -56,17 +57,25 @@ public final class StoredSchemas {
         return bundle;
     }
 
+    @Override
     public Consumer<ByteWriter> freeze() {
         long frozenGeneration = generation;
         byte[] frozenBundle = bundle;
         return out -> out.varint(frozenGeneration).block(frozenBundle);
     }
 
+    @Override
     public void decode(ByteReader in) {
         set(in.varint(), in.block());
     }
 
+    @Override
     public long digest(long sum) {
-        return exists() ? (sum * 31 + generation) * 31 + checksum : sum;
+        return (sum * 31 + generation) * 31 + checksum;
+    }
+
+    @Override
+    public long memoryBytes() {
+        return bundle.length;
     }
 }

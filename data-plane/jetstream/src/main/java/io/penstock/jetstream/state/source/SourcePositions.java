@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state.source;
 
+import io.penstock.jetstream.state.feature.OptionalState;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import java.util.function.Consumer;
  * How far a stream has copied each origin. The position of a removed source is kept while the stream may still hold its
  * messages, so that adding the source again copies nothing twice.
  */
-public final class SourcePositions {
+public final class SourcePositions implements OptionalState {
     /** The most sources of one stream. As many positions of removed sources are kept. */
     public static final int MAX_SOURCES = 2_000;
 
@@ -74,10 +75,12 @@ public final class SourcePositions {
         return byKey.isEmpty();
     }
 
+    @Override
     public long memoryBytes() {
         return memoryBytes;
     }
 
+    @Override
     public long digest(long start) {
         long sum = start;
         for (SourcePosition position : byKey.values()) {
@@ -88,7 +91,7 @@ public final class SourcePositions {
         return sum;
     }
 
-    /** The present positions, to be encoded later by any thread. */
+    @Override
     public Consumer<ByteWriter> freeze() {
         List<SourcePosition> frozen = all();
         return out -> {
@@ -101,6 +104,7 @@ public final class SourcePositions {
         };
     }
 
+    @Override
     public void decode(ByteReader in) {
         for (long left = in.varint(); left > 0; left--) {
             put(new SourcePosition(in.text(), in.text(), in.varint(), in.varint(), in.varint()));

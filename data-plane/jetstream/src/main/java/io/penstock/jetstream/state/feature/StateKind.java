@@ -1,0 +1,58 @@
+package io.penstock.jetstream.state.feature;
+
+import java.util.List;
+
+/**
+ * The kinds of state that only some streams have. A stream without a kind keeps the bytes and the digest that it had
+ * before the kind existed. Checkpoints and digests have the kinds in this order, so a new kind goes first and takes the
+ * next format.
+ *
+ * <p>A checkpoint keeps every kind, and so does a repair, which copies one. Each kind lists the transfers that drop it.
+ */
+public enum StateKind {
+    /** Only an unfinished import has them. */
+    IMPORT_PARTS(7, Transfer.MOVE, Transfer.BACKUP, Transfer.FAILOVER),
+    /** A queue cannot have a mirror. */
+    MQTT_SESSIONS(6, Transfer.FAILOVER),
+    /** A mirror has its own schemas. */
+    SCHEMAS(5, Transfer.FAILOVER),
+    /** The new stream gets the archived messages, and writes its own objects. */
+    ARCHIVE(4, Transfer.MOVE, Transfer.BACKUP, Transfer.FAILOVER),
+    /** A mirror has only its own position, which ends with its promotion. */
+    POSITIONS(3, Transfer.MEMORY_RESTART, Transfer.FAILOVER),
+    /** A mirror follows the schedules by the headers of their messages. */
+    SCHEDULES(3, Transfer.MEMORY_RESTART),
+    /** Stored messages do not show their producers, and a backup has no field for them. */
+    PRODUCERS(3, Transfer.MEMORY_RESTART, Transfer.BACKUP, Transfer.FAILOVER);
+
+    /** The ways of a stream that may drop a kind. */
+    public enum Transfer {
+        /** A restart of an unreplicated stream in memory, which loses its messages. */
+        MEMORY_RESTART,
+        /** A move to another group. */
+        MOVE,
+        /** A backup and its restore. */
+        BACKUP,
+        /** The promotion of the stream's mirror in another region. */
+        FAILOVER
+    }
+
+    private final int format;
+
+    @SuppressWarnings("ImmutableEnumChecker") // Made by List.of.
+    private final List<Transfer> droppedBy;
+
+    StateKind(int format, Transfer... droppedBy) {
+        this.format = format;
+        this.droppedBy = List.of(droppedBy);
+    }
+
+    /** The first format of checkpoints that has this kind. */
+    public int format() {
+        return format;
+    }
+
+    public boolean survives(Transfer transfer) {
+        return !droppedBy.contains(transfer);
+    }
+}
