@@ -8,7 +8,7 @@ import static io.penstock.jetstream.WrongClockTest.lastTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.consensus.TestingCluster;
-import io.penstock.consensus.link.VersionRange;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.loop.clock.NodeClock;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -184,7 +184,7 @@ class ClusterClockTest {
 
     @Test
     void aLogThatAnEarlierReleaseLeftInTheFutureExpiresNothingEarlyAndRecoversAfterTheUpgrade() {
-        nodes.version("n3", VersionRange.STORE_CHECKS - 1);
+        nodes.version("n3", ClusterFeature.CLOCK_CHECKS.version() - 1);
         nodes.loss(0);
         cluster.awaitGroups(3);
         create("S", 3, 20 * SECOND);
@@ -198,7 +198,7 @@ class ClusterClockTest {
         nodes.run(20 * SECOND);
         assertThat(messages("S")).as("a tick would carry the future time").isOne();
 
-        nodes.version("n3", VersionRange.STORE_CHECKS);
+        nodes.version("n3", ClusterFeature.CLOCK_CHECKS.version());
         nodes.run(5 * SECOND);
         assertThat(messages("S")).isZero();
         assertThat(publishedWrongBy("S")).isZero();
@@ -213,8 +213,8 @@ class ClusterClockTest {
 
     @Test
     void aNodeAmongOlderReleasesTrustsItsOwnClock() {
-        nodes.version("n2", VersionRange.STORE_CHECKS - 1);
-        nodes.version("n3", VersionRange.STORE_CHECKS - 1);
+        nodes.version("n2", ClusterFeature.CLOCK_CHECKS.version() - 1);
+        nodes.version("n3", ClusterFeature.CLOCK_CHECKS.version() - 1);
         start();
         create("SOLO", 1, SECOND);
         cluster.store("SOLO.x");

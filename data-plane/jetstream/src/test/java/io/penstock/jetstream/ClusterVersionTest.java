@@ -4,6 +4,7 @@ import static io.penstock.jetstream.TestingMembers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.VersionRange;
 import io.penstock.storage.segment.ChunkTable;
 import java.util.List;
@@ -15,7 +16,7 @@ class ClusterVersionTest {
 
     private List<Boolean> upToDate() {
         return cluster.members.values().stream()
-                .map(member -> member.host.hosts().control().assignments().clusterUpToDate())
+                .map(member -> member.host.hosts().control().assignments().supports(ClusterFeature.CLUSTER_VERSION))
                 .toList();
     }
 

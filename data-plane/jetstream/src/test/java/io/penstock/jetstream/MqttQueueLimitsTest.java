@@ -9,7 +9,7 @@ import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.mqtt.port.Queued;
 import io.penstock.broker.mqtt.port.Result;
 import io.penstock.broker.mqtt.port.TopicSubscription;
-import io.penstock.consensus.link.VersionRange;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.config.MqttStreamConfigs;
 import io.penstock.jetstream.state.StreamMachine;
@@ -241,7 +241,7 @@ class MqttQueueLimitsTest {
     @Test
     void aFullAccountRefusesInsteadOfDroppingUntilEveryNodeKnowsTheDiscardRecord() {
         TestingMembers cluster = new TestingMembers(7, 3, 3, "");
-        cluster.nodes.version("n3", VersionRange.MQTT);
+        cluster.nodes.version("n3", ClusterFeature.MQTT.version());
         cluster.awaitGroups(3);
         var hosts = cluster.members.get("n1").host.hosts();
         leave(new TestingAttachment(hosts, cluster.nodes::run, "absent"));
@@ -255,7 +255,7 @@ class MqttQueueLimitsTest {
         assertThat(leader(cluster).machine().store().state().messages()).isEqualTo(60);
 
         cluster.crash("n3", false);
-        cluster.nodes.version("n3", VersionRange.STATE_PARTS);
+        cluster.nodes.version("n3", ClusterFeature.STATE_PARTS.version());
         cluster.restart("n3");
         cluster.nodes.run(20 * SECOND);
 
@@ -267,7 +267,7 @@ class MqttQueueLimitsTest {
     @Test
     void filtersThatTheLastReleaseRefusesWaitForEveryNode() {
         TestingMembers cluster = new TestingMembers(7, 3, 3, "");
-        cluster.nodes.version("n3", VersionRange.STATE_PARTS);
+        cluster.nodes.version("n3", ClusterFeature.STATE_PARTS.version());
         cluster.awaitGroups(3);
         var hosts = cluster.members.get("n1").host.hosts();
         List<TopicSubscription> spaced = List.of(new TopicSubscription("a b", 1, false, false, 0));
@@ -280,7 +280,7 @@ class MqttQueueLimitsTest {
         assertThat(hub.subscribe(many.subList(0, 100))).isEqualTo(new Result.Done<>(0L));
 
         cluster.crash("n3", false);
-        cluster.nodes.version("n3", VersionRange.MQTT_CHANGES);
+        cluster.nodes.version("n3", ClusterFeature.MQTT_CHANGES.version());
         cluster.restart("n3");
         cluster.nodes.run(20 * SECOND);
 

@@ -1,5 +1,6 @@
 package io.penstock.jetstream;
 
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.StreamAssignment;
@@ -34,49 +35,13 @@ final class TestingView implements Assignments {
         return !nodes.ofLastRelease.contains(other);
     }
 
+    /** The features that are always missing keep the paths for older nodes under test. */
     @Override
-    public boolean clusterKnowsSchemas() {
-        return clusterUpToDate();
-    }
-
-    @Override
-    public boolean clusterKnowsMqtt() {
-        return clusterUpToDate();
-    }
-
-    @Override
-    public boolean clusterKnowsMqttChanges() {
-        return clusterUpToDate();
-    }
-
-    @Override
-    public boolean clusterKnowsParts() {
-        return clusterUpToDate();
-    }
-
-    @Override
-    public boolean clusterKnowsStoredTtls() {
-        return clusterUpToDate();
-    }
-
-    @Override
-    public boolean clusterChecksStores() {
-        return clusterUpToDate();
-    }
-
-    @Override
-    public boolean clusterKeepsMqttDeadLetters() {
-        return clusterUpToDate();
-    }
-
-    @Override
-    public boolean clusterArchives() {
-        return clusterUpToDate();
-    }
-
-    @Override
-    public boolean clusterUpToDate() {
-        return nodes.ofLastRelease.isEmpty();
+    public boolean supports(ClusterFeature feature) {
+        return switch (feature) {
+            case CHUNKED_MANIFESTS, FORWARDED_BATCHES, SCHEMA_SYNTAX -> false;
+            default -> nodes.ofLastRelease.isEmpty();
+        };
     }
 
     /** Changes come in their order, however late. */

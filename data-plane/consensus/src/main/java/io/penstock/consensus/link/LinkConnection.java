@@ -160,7 +160,7 @@ final class LinkConnection extends ByteToMessageDecoder {
                 channel,
                 plain && channel instanceof LinkChannel own ? own.socketChannel() : null,
                 backlogBytes,
-                version >= VersionRange.FRAGMENTS);
+                ClusterFeature.FRAGMENTS.isSupportedBy(version));
         owner.established(this);
     }
 

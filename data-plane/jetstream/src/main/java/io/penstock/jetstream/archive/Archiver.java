@@ -1,5 +1,6 @@
 package io.penstock.jetstream.archive;
 
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.Accounts;
 import io.penstock.jetstream.group.ArchiveQuestion;
 import io.penstock.jetstream.group.CheckpointParts;
@@ -168,8 +169,7 @@ public final class Archiver implements LeaderTask {
 
     /** Leaders of earlier releases know no grace period, and would leave its lists behind. */
     private long grace(StreamMachine stream) {
-        boolean known = !group.clustered() || group.assignments().clusterChecksStores();
-        return known && !withoutGrace.contains(stream)
+        return group.supports(ClusterFeature.ARCHIVE_GRACE) && !withoutGrace.contains(stream)
                 ? group.options().archive().grace().toNanos()
                 : 0;
     }

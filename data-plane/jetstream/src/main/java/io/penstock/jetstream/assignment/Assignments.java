@@ -1,5 +1,6 @@
 package io.penstock.jetstream.assignment;
 
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.DesiredCluster;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -46,73 +47,13 @@ public interface Assignments {
                 || (assignment != null && assignment.generation() == stream.generation());
     }
 
-    /** Whether a node is this one, or is linked to it with version 2 or later of the peer protocol. */
+    /** Whether a node is this one, or its link has {@link ClusterFeature#DEFERRED_CLEANUP}. */
     default boolean upToDate(String node) {
         return false;
     }
 
-    /**
-     * Whether every node of the cluster has been seen with version 3 or later of the peer protocol. It stays true while
-     * nodes are down.
-     */
-    default boolean clusterUpToDate() {
-        return false;
-    }
-
-    /** Whether the cluster version is 4 or later, so that every node reads manifests in chunks. */
-    default boolean readsChunkedManifests() {
-        return false;
-    }
-
-    /** Whether the cluster version is 5 or later, so that every node knows archived streams. */
-    default boolean clusterArchives() {
-        return false;
-    }
-
-    /** Whether the cluster version is 10 or later, so that MQTT subscriptions can change without losing messages. */
-    default boolean clusterKnowsMqttChanges() {
-        return false;
-    }
-
-    /** Whether the cluster version is 8 or later, so that a stream's state can be copied in parts. */
-    default boolean clusterKnowsParts() {
-        return false;
-    }
-
-    /** Whether the cluster version is 9 or later, so that every node checks its store and its archive. */
-    default boolean clusterChecksStores() {
-        return false;
-    }
-
-    /** Whether the cluster version is 10 or later, so that every node knows MQTT's dead letters. */
-    default boolean clusterKeepsMqttDeadLetters() {
-        return false;
-    }
-
-    /** Whether the cluster version is 10 or later, so that stored messages can get their TTLs. */
-    default boolean clusterKnowsStoredTtls() {
-        return false;
-    }
-
-    /** Whether the cluster version is 7 or later, so that every node knows MQTT sessions. */
-    default boolean clusterKnowsMqtt() {
-        return false;
-    }
-
-    /** Whether the cluster version is 6 or later, so that every node knows schemas and the producer headers. */
-    default boolean clusterKnowsSchemas() {
-        return false;
-    }
-
-    /** Whether the cluster version is 10 or later, so that every node compiles the schemas that this one does. */
-    default boolean clusterKnowsSchemaSyntax() {
-        return false;
-    }
-
-    /** Whether every node takes a batch's message once if it arrives both directly and forwarded: cluster version 4. */
-    default boolean deduplicatesForwardedBatches() {
-        return readsChunkedManifests();
-    }
+    /** Whether every node of the cluster has been seen with a feature. It stays true while nodes are down. */
+    boolean supports(ClusterFeature feature);
 
     /**
      * Asks whoever leads the metadata how far it is.

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.EventIds;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.loop.LoopContext;
@@ -173,9 +174,9 @@ public final class Restores {
                 0,
                 -1,
                 group.options().archive() != null && ArchivePolicy.of(config).enabled(),
-                group.clusterKnowsSchemas(),
-                group.clusterKnowsMqtt(),
-                group.clusterKnowsParts());
+                group.supports(ClusterFeature.SCHEMAS),
+                group.supports(ClusterFeature.MQTT),
+                group.supports(ClusterFeature.STATE_PARTS));
         CompletableFuture<Void> done = new CompletableFuture<>();
         RestoreRun.Ending ending = (info, error) -> {
             sessions.leave(account);

@@ -2,7 +2,7 @@ package io.penstock.jetstream.cluster;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.RaftGroup;
-import io.penstock.consensus.link.VersionRange;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.PeerViews;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.StreamAssignment;
@@ -98,58 +98,8 @@ final class AssignmentView implements Assignments {
     }
 
     @Override
-    public boolean clusterUpToDate() {
-        return state.clusterVersion() >= VersionRange.SOURCING;
-    }
-
-    @Override
-    public boolean readsChunkedManifests() {
-        return state.clusterVersion() >= VersionRange.BALANCING;
-    }
-
-    @Override
-    public boolean clusterKnowsSchemas() {
-        return state.clusterVersion() >= VersionRange.SCHEMAS;
-    }
-
-    @Override
-    public boolean clusterKnowsSchemaSyntax() {
-        return state.clusterVersion() >= VersionRange.SCHEMA_SYNTAX;
-    }
-
-    @Override
-    public boolean clusterKnowsMqtt() {
-        return state.clusterVersion() >= VersionRange.MQTT;
-    }
-
-    @Override
-    public boolean clusterKnowsMqttChanges() {
-        return state.clusterVersion() >= VersionRange.MQTT_CHANGES;
-    }
-
-    @Override
-    public boolean clusterKnowsParts() {
-        return state.clusterVersion() >= VersionRange.STATE_PARTS;
-    }
-
-    @Override
-    public boolean clusterKnowsStoredTtls() {
-        return state.clusterVersion() >= VersionRange.STORED_TTLS;
-    }
-
-    @Override
-    public boolean clusterChecksStores() {
-        return state.clusterVersion() >= VersionRange.STORE_CHECKS;
-    }
-
-    @Override
-    public boolean clusterKeepsMqttDeadLetters() {
-        return state.clusterVersion() >= VersionRange.MQTT_DEAD_LETTERS;
-    }
-
-    @Override
-    public boolean clusterArchives() {
-        return state.clusterVersion() >= VersionRange.ARCHIVING;
+    public boolean supports(ClusterFeature feature) {
+        return state.supports(feature);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.penstock.jetstream.cluster;
 
 import io.penstock.consensus.Replica;
-import io.penstock.consensus.link.VersionRange;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.cluster.balance.BalancerRounds;
 import io.penstock.jetstream.cluster.membership.ClusterFormation;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
@@ -117,7 +117,7 @@ public final class Controller {
                 .mapToInt(rpc::version)
                 .min()
                 .orElse(0);
-        if (lowest >= VersionRange.SOURCING && lowest > state.clusterVersion()) {
+        if (ClusterFeature.CLUSTER_VERSION.isSupportedBy(lowest) && lowest > state.clusterVersion()) {
             LOG.info("all nodes have link version {}: older nodes can no longer join", lowest);
             proposing = true;
             machine.propose(List.of(new MetaRecord.ClusterVersion(lowest)), thenAddDefaultGroup());

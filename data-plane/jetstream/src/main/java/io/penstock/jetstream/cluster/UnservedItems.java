@@ -1,7 +1,7 @@
 package io.penstock.jetstream.cluster;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.VersionRange;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.aside.KeptItem;
 import io.penstock.jetstream.aside.KeptItems;
 import io.penstock.jetstream.assignment.StreamAssignment;
@@ -161,7 +161,7 @@ public final class UnservedItems implements KeptItems {
 
     private void assign(PeerRequest.Assign request, CompletableFuture<Void> done, Runnable assigned) {
         control.execute(() -> {
-            if (machine.state().clusterVersion() < VersionRange.STORE_CHECKS) {
+            if (!machine.state().supports(ClusterFeature.RENUMBERING)) {
                 fail(done, "this needs all nodes to be upgraded; until then, delete the stream and create it again");
                 return;
             }

@@ -415,8 +415,8 @@ public final class ConsumerConfigRules {
     }
 
     /** Refuses what the previous release does not know while a node may still run it. */
-    public static void checkRelease(ConsumerConfig c, boolean clusterUpToDate) {
-        String feature = clusterUpToDate ? null : newFeature(c);
+    public static void checkRelease(ConsumerConfig c, boolean supported) {
+        String feature = supported ? null : newFeature(c);
         if (feature != null) {
             throw JsError.CONSUMER_CREATE.raise(
                     feature + " can be used once all nodes of the cluster run this release");

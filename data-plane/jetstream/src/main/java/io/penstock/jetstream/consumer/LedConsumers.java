@@ -1,5 +1,6 @@
 package io.penstock.jetstream.consumer;
 
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.consumer.ack.AckCounts;
 import io.penstock.jetstream.consumer.ack.AckInterest;
@@ -121,7 +122,7 @@ public final class LedConsumers implements StreamEvents {
         if (next.retention() != machine.config().retention()) {
             active.forEach(ConsumerLeader::trackProgress);
             logProgress();
-            if (next.retention() == RetentionPolicy.INTEREST && context.group().clusterUpToDate()) {
+            if (next.retention() == RetentionPolicy.INTEREST && context.group().supports(ClusterFeature.SOURCING)) {
                 CopyConsumers.makeDurable(context);
             }
         }

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.group;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
@@ -53,7 +54,7 @@ public final class DeferredCleanup {
     public static void proposeUpdate(
             GroupContext group, StreamMachine stream, StreamConfig config, long version, Waiter waiter) {
         ByteWriter body = new ByteWriter(512).block(JetStreamJson.write(config)).varint(version);
-        if (config.allowMsgTtl() && !stream.config().allowMsgTtl() && group.clusterKnowsStoredTtls()) {
+        if (config.allowMsgTtl() && !stream.config().allowMsgTtl() && group.supports(ClusterFeature.STORED_TTLS)) {
             body.bool(true);
         }
         propose(group, stream, RecordType.STREAM_UPDATE, body.toBytes(), waiter);

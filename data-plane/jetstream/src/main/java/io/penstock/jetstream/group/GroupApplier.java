@@ -3,6 +3,7 @@ package io.penstock.jetstream.group;
 import io.penstock.consensus.NotProposedException;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.ReplicatedLog;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.state.ApplyResult;
@@ -88,7 +89,7 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
         this.batcher = new Batcher(
                 context.loop(),
                 log,
-                () -> !name.replicated() || assignments.get().clusterChecksStores());
+                () -> !name.replicated() || assignments.get().supports(ClusterFeature.KEEP_ORDER));
         this.reads = new ReadBarrier(context.loop(), log);
         this.freshness = new Freshness(
                 context.loop(), log, name.replicated(), () -> assignments.get().expelled(), listener::freshnessChanged);

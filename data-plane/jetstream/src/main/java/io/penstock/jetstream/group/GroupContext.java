@@ -2,6 +2,7 @@ package io.penstock.jetstream.group;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.ReplicatedLog;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.loop.LoopContext;
@@ -64,45 +65,20 @@ public interface GroupContext {
     /** Whether every replica runs a release that knows {@link RecordType#DEFERRED}; false while one cannot be reached. */
     boolean replicasUpToDate();
 
-    /** Whether every node knows the records of this release; see {@link Assignments#clusterUpToDate}. */
-    default boolean clusterUpToDate() {
-        return !clustered() || assignments().clusterUpToDate();
+    /** Whether every node has a feature; see {@link Assignments#supports}. A node alone has all. */
+    default boolean supports(ClusterFeature feature) {
+        return !clustered() || assignments().supports(feature);
     }
 
     /** Whether this node has an object store, and every node knows the archive's records. */
     default boolean canArchive() {
-        return options().archive() != null && (!clustered() || assignments().clusterArchives());
-    }
-
-    /** Whether every node knows schemas and the producer headers. */
-    default boolean clusterKnowsSchemas() {
-        return !clustered() || assignments().clusterKnowsSchemas();
-    }
-
-    /** Whether every node compiles patterns with lookaround and Avro names outside the specification. */
-    default boolean clusterKnowsSchemaSyntax() {
-        return !clustered() || assignments().clusterKnowsSchemaSyntax();
-    }
-
-    /** Whether every node knows MQTT sessions. */
-    default boolean clusterKnowsMqtt() {
-        return !clustered() || assignments().clusterKnowsMqtt();
-    }
-
-    /** Whether every node knows {@link RecordType#IMPORT_PART} and the requests for parts. */
-    default boolean clusterKnowsParts() {
-        return !clustered() || assignments().clusterKnowsParts();
-    }
-
-    /** Whether every node can give stored messages their TTLs. */
-    default boolean clusterKnowsStoredTtls() {
-        return !clustered() || assignments().clusterKnowsStoredTtls();
+        return options().archive() != null && supports(ClusterFeature.ARCHIVING);
     }
 
     /** Whether a stream has too much state to start a move. */
     default boolean tooLargeToMove(StreamMachine stream) {
-        return StreamCopy.mustWait(
-                stream, clusterKnowsParts() ? options().stateLimits().maxMoveBytes() : StreamCopy.MAX_REST_BYTES);
+        boolean inParts = supports(ClusterFeature.STATE_PARTS);
+        return StreamCopy.mustWait(stream, inParts ? options().stateLimits().maxMoveBytes() : StreamCopy.MAX_REST_BYTES);
     }
 
     boolean isStopped();

@@ -2,6 +2,7 @@ package io.penstock.jetstream.host;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.ReplicatedLog;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.PendingRequests;
 import io.penstock.jetstream.assignment.StreamAssignment;
@@ -237,7 +238,7 @@ public final class GroupHost {
 
     /** Whether stores may write manifests in chunks: on a node alone, or once the whole cluster is upgraded. */
     public boolean mayChunkManifests() {
-        return !clustered() || (assignments != null && assignments.readsChunkedManifests());
+        return !clustered() || (assignments != null && assignments.supports(ClusterFeature.CHUNKED_MANIFESTS));
     }
 
     // --- on the loop ----------------------------------------------------------------------------------------------

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.move;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.ArchiveQuestion;
 import io.penstock.jetstream.group.GroupContext;
@@ -161,7 +162,7 @@ final class Importer implements LeaderTask {
     /** The source's leader shows the status of the move. */
     private void reportLongPause() {
         if (group.loop().steady() - lastActive >= LONG_PAUSE
-                && group.assignments().clusterChecksStores()) {
+                && group.assignments().supports(ClusterFeature.ARCHIVE_CHECKS)) {
             lastActive = group.loop().steady();
             var _ = send(ArchiveQuestion.TARGET_WAITS.encode(assignment.group(), assignment.generation(), ""));
         }
@@ -224,7 +225,7 @@ final class Importer implements LeaderTask {
                     step();
                 }
             });
-        } else if (life.is(State.FINISHING) && group.clusterKnowsParts()) {
+        } else if (life.is(State.FINISHING) && group.supports(ClusterFeature.STATE_PARTS)) {
             copyPart(stream, 0);
         } else if (life.is(State.FINISHING)) {
             ask(PeerQuestion.Kind.REST, 0, this::rest);

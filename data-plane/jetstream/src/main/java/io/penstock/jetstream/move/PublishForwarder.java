@@ -1,5 +1,6 @@
 package io.penstock.jetstream.move;
 
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.LeaderTask;
@@ -181,7 +182,7 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
     private boolean canForward(PublishCommand message) {
         return message.batch() == null
                 || (message.batch().sequence() > 1
-                        && (message.early() || group.assignments().deduplicatesForwardedBatches()));
+                        && (message.early() || group.assignments().supports(ClusterFeature.FORWARDED_BATCHES)));
     }
 
     /** The stream is gone from this group. */

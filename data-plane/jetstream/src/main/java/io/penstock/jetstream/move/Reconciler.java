@@ -1,5 +1,6 @@
 package io.penstock.jetstream.move;
 
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.PendingRequests;
 import io.penstock.jetstream.assignment.StreamAssignment;
@@ -342,7 +343,7 @@ public final class Reconciler implements LeaderTask {
                 && stream.phase() != Phase.IMPORTING;
         if (!stays) {
             keepUnknown(stream);
-        } else if (!group.replicated() || group.assignments().clusterChecksStores()) {
+        } else if (!group.replicated() || group.assignments().supports(ClusterFeature.RENUMBERING)) {
             // It keeps its newer configuration, since older limits could remove messages.
             records.adopt(assignment, stream);
         }

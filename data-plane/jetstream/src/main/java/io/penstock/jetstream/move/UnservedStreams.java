@@ -1,5 +1,6 @@
 package io.penstock.jetstream.move;
 
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.GroupContext;
@@ -141,7 +142,7 @@ public final class UnservedStreams {
                 found.account(),
                 group.name());
         Assignments view = group.assignments();
-        if (stream.generation() != DETACHED && (!group.replicated() || view.clusterChecksStores())) {
+        if (stream.generation() != DETACHED && (!group.replicated() || view.supports(ClusterFeature.RENUMBERING))) {
             renumber(stream, DETACHED, 0, Waiter.NOBODY);
         }
     }

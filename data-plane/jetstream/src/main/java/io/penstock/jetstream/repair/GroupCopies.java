@@ -1,5 +1,6 @@
 package io.penstock.jetstream.repair;
 
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.group.CheckpointParts;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.PeerQuestion;
@@ -93,7 +94,7 @@ public final class GroupCopies implements Copies {
         private final String leader;
         private final long id;
         private final long index;
-        private final boolean inParts = group.clusterKnowsParts();
+        private final boolean inParts = group.supports(ClusterFeature.STATE_PARTS);
 
         Remote(String leader, long id, long index) {
             this.leader = leader;

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.stream;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.loop.clock.NodeClock;
 import io.penstock.jetstream.state.ApplyResult;
@@ -207,13 +208,13 @@ final class ExpiryTimer {
         } else if (machine.isVolatile()) {
             machine.expire(now);
             ticked(now);
-        } else if (group.replicated() && !check.passes(now, group.clusterUpToDate())) {
+        } else if (group.replicated() && !check.passes(now, group.supports(ClusterFeature.EXPIRY_LIMIT))) {
             timer = group.loop().schedule(DAMAGE_PAUSE, this::expired);
         } else {
             // The timer stays set until the tick is applied: one tick at a time.
             RecordType tick = machine.config().subjectDeleteMarkerTtl() > 0 ? RecordType.TICK_V2 : RecordType.TICK;
             // A node of an earlier release would ignore the limit and remove more.
-            byte[] limit = group.clusterUpToDate() || !group.replicated()
+            byte[] limit = group.supports(ClusterFeature.EXPIRY_LIMIT) || !group.replicated()
                     ? new ByteWriter(2).varint(StreamMachine.EXPIRED_PER_TICK).toBytes()
                     : new byte[0];
             group.propose(tick, machine.id(), limit, result -> {

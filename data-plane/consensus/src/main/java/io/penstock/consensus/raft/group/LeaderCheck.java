@@ -1,8 +1,8 @@
 package io.penstock.consensus.raft.group;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.PeerLinks;
-import io.penstock.consensus.link.VersionRange;
 import io.penstock.consensus.raft.log.AppliedEntries.Applied;
 import io.penstock.consensus.raft.log.EntryCodec;
 import io.penstock.protocol.binary.ByteReader;
@@ -128,7 +128,8 @@ public final class LeaderCheck {
     private void ask(Leader leader) {
         Applied applied = applied();
         SnapshotMeta mark = state.marks().last();
-        if (node.links().version(leader.node()) < VersionRange.STORE_CHECKS || (mark == null && applied.index() == 0)) {
+        if (!ClusterFeature.STORE_CHECKS.isSupportedBy(node.links().version(leader.node()))
+                || (mark == null && applied.index() == 0)) {
             answered(leader, "");
             return;
         }

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.api.catalog;
 
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.protocol.jetstream.ArchivePolicy;
@@ -51,7 +52,7 @@ final class ArchiveChecks {
             throw refusal(policy, "needs an object store, and the operator has not configured jetstream.archive");
         }
         Assignments assignments = account.host().assignments();
-        if (assignments != null && !assignments.clusterArchives()) {
+        if (assignments != null && !assignments.supports(ClusterFeature.ARCHIVING)) {
             throw refusal(policy, "not supported until every server of the cluster is upgraded");
         }
         if (account.limits() != null && account.limits().archiveBytes() == 0) {

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api.catalog;
 
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.account.Restrictions;
@@ -112,16 +113,16 @@ public final class StreamAdmission {
     private static StreamConfigRules rules(HostedAccount account, StreamConfig config, boolean pedantic) {
         Assignments assignments = account.host().assignments();
         String feature = StreamConfigRules.newFeature(config);
-        if (feature != null && assignments != null && !assignments.clusterUpToDate()) {
+        if (feature != null && assignments != null && !assignments.supports(ClusterFeature.SOURCING)) {
             throw JsError.STREAM_INVALID_CONFIG.raise(
                     feature + " not supported until every server of the cluster is upgraded");
         }
-        if (MqttStreams.isMqtt(config.name()) && assignments != null && !assignments.clusterKnowsMqtt()) {
+        if (MqttStreams.isMqtt(config.name()) && assignments != null && !assignments.supports(ClusterFeature.MQTT)) {
             throw OwnError.CLUSTER_NOT_UPGRADED.raise("MQTT needs all servers of the cluster to be upgraded");
         }
         if (MqttStreams.DEAD_LETTERS.equals(config.name())
                 && assignments != null
-                && !assignments.clusterKeepsMqttDeadLetters()) {
+                && !assignments.supports(ClusterFeature.MQTT_DEAD_LETTERS)) {
             throw OwnError.CLUSTER_NOT_UPGRADED.raise("MQTT dead letters need all servers to be upgraded");
         }
         return new StreamConfigRules(

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api.consumer;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountQuotas;
 import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.jetstream.api.request.AuditEvents;
@@ -158,7 +159,7 @@ public final class ConsumerChanges {
                 existing != null && existing.config().equals(ConsumerRules.keepingPause(existing.config(), config));
         if (!unchanged) {
             rules.checkMetadata(config, existing == null ? null : existing.config());
-            ConsumerConfigRules.checkRelease(config, stream.group().clusterUpToDate());
+            ConsumerConfigRules.checkRelease(config, stream.group().supports(ClusterFeature.CONSUMER_FEATURES));
         }
         if (unchanged || !ConsumerFeatures.of(config).hasDeadLetters()) {
             admit(call, stream, id, config, action);

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.Management;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.api.consumer.ConsumerTiers;
 import io.penstock.jetstream.api.consumer.SourcingConsumers;
@@ -131,7 +132,7 @@ public final class BackupRequests {
     }
 
     private Restores.Terms terms(ApiCall call, StreamConfig config, GroupContext group) {
-        boolean clusterUpToDate = group.clusterUpToDate();
+        boolean consumerFeatures = group.supports(ClusterFeature.CONSUMER_FEATURES);
         HostedAccount account = call.account();
         JetStreamLimits limits = Resources.limits(account.context(), config.numReplicas());
         long most = config.storage() == StorageType.MEMORY ? limits.memoryBytes() : limits.storageBytes();
@@ -140,7 +141,7 @@ public final class BackupRequests {
         AtomicInteger uncounted = new AtomicInteger();
         UnaryOperator<ConsumerConfig> check = given -> {
             ConsumerConfig consumer = rules.check(given);
-            ConsumerConfigRules.checkRelease(consumer, clusterUpToDate);
+            ConsumerConfigRules.checkRelease(consumer, consumerFeatures);
             DeadLetterRights.checkSubject(call.origin(), account.name(), consumer);
             if (!ConsumerRules.counts(consumer)) {
                 SourcingConsumers.checkPlace(uncounted.getAndIncrement(), limit);
@@ -155,8 +156,8 @@ public final class BackupRequests {
                 limit,
                 unlimited ? -1 : most + archived + SLACK,
                 spills,
-                group.clusterKnowsSchemas(),
-                group.clusterKnowsMqtt(),
-                group.clusterKnowsParts());
+                group.supports(ClusterFeature.SCHEMAS),
+                group.supports(ClusterFeature.MQTT),
+                group.supports(ClusterFeature.STATE_PARTS));
     }
 }

@@ -2,6 +2,7 @@ package io.penstock.jetstream.api.stream;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.ResponseTypes;
@@ -52,7 +53,7 @@ public final class SchemaRequests {
             throw OwnError.SCHEMAS_MANAGED.raise(
                     "set this account's schema bindings in the console, the REST API or Terraform");
         }
-        if (!stream.group().clusterKnowsSchemas()) {
+        if (!stream.group().supports(ClusterFeature.SCHEMAS)) {
             Responder.error(call, TYPE, SchemaChange.notUpgraded());
             return;
         }
@@ -67,7 +68,7 @@ public final class SchemaRequests {
             if (failure != null) {
                 end();
                 Responder.failed(call, TYPE, failure);
-            } else if (!stream.group().clusterKnowsSchemaSyntax() && change.refusalByOlderNodes() != null) {
+            } else if (!stream.group().supports(ClusterFeature.SCHEMA_SYNTAX) && change.refusalByOlderNodes() != null) {
                 end();
                 Responder.error(call, TYPE, change.refusalByOlderNodes());
             } else if (Calls.stillLed(call, TYPE, stream)) {

@@ -3,6 +3,7 @@ package io.penstock.jetstream.api.stream;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.ResponseTypes;
@@ -57,7 +58,7 @@ public final class StatusRequests {
                 mirror ? List.of() : sources,
                 Scheduler.statusOf(stream));
         ObjectNode fields = JetStreamJson.tree(status);
-        if (stream.group().clusterKnowsSchemas()) {
+        if (stream.group().supports(ClusterFeature.PRODUCER_HEADERS)) {
             fields.put("producer_headers", true);
         }
         if (stream.schemaGate() != null) {

@@ -1,6 +1,6 @@
 package io.penstock.jetstream.cluster.balance;
 
-import io.penstock.consensus.link.VersionRange;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.cluster.meta.GroupEntry;
@@ -64,7 +64,7 @@ public final class BalancerRounds {
 
     /** Whether all nodes run a release that has the balancer. */
     public boolean available() {
-        return machine.state().clusterVersion() >= VersionRange.BALANCING;
+        return machine.state().supports(ClusterFeature.BALANCING);
     }
 
     /** Starts a round if one is due. Only the metadata leader calls this. */

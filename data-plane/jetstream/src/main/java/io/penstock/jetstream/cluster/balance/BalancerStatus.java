@@ -1,7 +1,7 @@
 package io.penstock.jetstream.cluster.balance;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.penstock.consensus.link.VersionRange;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.cluster.meta.MetaState;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
@@ -158,7 +158,7 @@ public record BalancerStatus(
     }
 
     private static State state(MetaState metadata, Plan plan, boolean blocked) {
-        if (metadata.clusterVersion() < VersionRange.BALANCING) {
+        if (!metadata.supports(ClusterFeature.BALANCING)) {
             return State.UPGRADING;
         }
         if (metadata.balancerPaused()) {

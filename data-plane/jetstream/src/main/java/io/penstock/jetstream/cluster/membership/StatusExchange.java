@@ -1,7 +1,7 @@
 package io.penstock.jetstream.cluster.membership;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.VersionRange;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.cluster.hosting.ContentsMeter;
 import io.penstock.jetstream.cluster.hosting.GroupUsage;
 import io.penstock.jetstream.cluster.hosting.NodeContents;
@@ -154,7 +154,7 @@ public final class StatusExchange {
     }
 
     private boolean peersTakeUpdates() {
-        return rpc.linked().stream().allMatch(peer -> rpc.version(peer) >= VersionRange.BALANCING);
+        return rpc.linked().stream().allMatch(peer -> ClusterFeature.STATUS_UPDATES.isSupportedBy(rpc.version(peer)));
     }
 
     private void sendLatest() {

@@ -1,8 +1,8 @@
 package io.penstock.jetstream.cluster.membership;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.PeerLinks;
-import io.penstock.consensus.link.VersionRange;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.meta.MetaStore.Founding;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
@@ -110,7 +110,7 @@ public final class StoreChecks {
     }
 
     private boolean takesPart(String peer) {
-        return rpc.version(peer) >= VersionRange.STORE_CHECKS;
+        return ClusterFeature.STORE_CHECKS.isSupportedBy(rpc.version(peer));
     }
 
     /** This node and the linked peers that have passed the check. */

@@ -1,6 +1,6 @@
 package io.penstock.jetstream.cluster.meta;
 
-import io.penstock.consensus.link.VersionRange;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.SubjectTree;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -88,7 +88,8 @@ final class MetaApplier {
         if (r.version() <= state.clusterVersion()) {
             return false;
         }
-        if (state.clusterVersion() < VersionRange.STORE_CHECKS && r.version() >= VersionRange.STORE_CHECKS) {
+        if (!state.supports(ClusterFeature.DELETED_STREAMS)
+                && ClusterFeature.DELETED_STREAMS.isSupportedBy(r.version())) {
             update(before -> before.with(DeletedStreams.listedSince(before.origin() + index)));
         }
         update(before -> before.withClusterVersion(r.version()));

@@ -1,6 +1,6 @@
 package io.penstock.jetstream.cluster.meta;
 
-import io.penstock.consensus.link.VersionRange;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -27,10 +27,10 @@ final class MetaSnapshots {
         ByteWriter out = new ByteWriter(4096);
         if (state.clusterVersion() == 0) {
             out.u8(FORMAT);
-        } else if (state.clusterVersion() >= VersionRange.STORE_CHECKS) {
+        } else if (state.supports(ClusterFeature.DELETED_STREAMS)) {
             out.u8(FORMAT_WITH_DELETIONS).varint(state.clusterVersion()).bool(state.balancerPaused());
             state.deleted().encode(out);
-        } else if (state.clusterVersion() >= VersionRange.BALANCING) {
+        } else if (state.supports(ClusterFeature.BALANCING)) {
             out.u8(FORMAT_WITH_BALANCER).varint(state.clusterVersion()).bool(state.balancerPaused());
         } else {
             out.u8(FORMAT_WITH_VERSION).varint(state.clusterVersion());

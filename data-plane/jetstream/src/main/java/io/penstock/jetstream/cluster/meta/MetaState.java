@@ -1,5 +1,6 @@
 package io.penstock.jetstream.cluster.meta;
 
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.Collection;
@@ -152,6 +153,10 @@ public final class MetaState {
     /** The version of the peer protocol that every node has reached; 0 until one is recorded. */
     public int clusterVersion() {
         return clusterVersion;
+    }
+
+    public boolean supports(ClusterFeature feature) {
+        return feature.isSupportedBy(clusterVersion);
     }
 
     public boolean balancerPaused() {

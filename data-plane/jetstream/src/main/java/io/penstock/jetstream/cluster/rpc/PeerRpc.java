@@ -2,6 +2,7 @@ package io.penstock.jetstream.cluster.rpc;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.consensus.link.VersionRange;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -132,9 +133,9 @@ public final class PeerRpc {
         return refusal(peer, request) == null;
     }
 
-    /** Whether a node is this one, or is linked by a later version than the first. Any thread. */
+    /** Whether a node is this one, or its link has {@link ClusterFeature#DEFERRED_CLEANUP}. Any thread. */
     public boolean upToDate(String peer) {
-        return peer.equals(self) || links.version(peer) > VersionRange.FIRST;
+        return peer.equals(self) || ClusterFeature.DEFERRED_CLEANUP.isSupportedBy(links.version(peer));
     }
 
     /** The version of the peer protocol that a node has in common with this one; 0 without a link. Any thread. */

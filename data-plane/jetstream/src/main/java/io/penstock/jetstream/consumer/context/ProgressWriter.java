@@ -1,5 +1,6 @@
 package io.penstock.jetstream.consumer.context;
 
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
@@ -137,7 +138,7 @@ public final class ProgressWriter {
     public ConsumerFeatures features() {
         ConsumerFeatures features = live.features();
         boolean any = features.keyToken() > 0 || features.hasDeadLetters();
-        return any && !context.group().clusterUpToDate() ? ConsumerFeatures.NONE : features;
+        return any && !context.group().supports(ClusterFeature.CONSUMER_FEATURES) ? ConsumerFeatures.NONE : features;
     }
 
     /** Notes another delivery; answers its deadline. */

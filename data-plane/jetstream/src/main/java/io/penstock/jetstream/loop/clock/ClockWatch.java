@@ -1,8 +1,8 @@
 package io.penstock.jetstream.loop.clock;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.consensus.link.PeerLinks;
-import io.penstock.consensus.link.VersionRange;
 import io.penstock.jetstream.loop.clock.NodeClock.Reading;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -81,7 +81,7 @@ public final class ClockWatch {
     private void round() {
         List<CompletableFuture<Reading>> asked = new ArrayList<>();
         for (String peer : links.peers()) {
-            if (links.version(peer) >= VersionRange.STORE_CHECKS) {
+            if (ClusterFeature.CLOCK_CHECKS.isSupportedBy(links.version(peer))) {
                 asked.add(ask(peer));
             }
         }
@@ -123,6 +123,6 @@ public final class ClockWatch {
     /** True in a cluster of one node, and while only nodes of an older release are linked. Not while all peers are away. */
     private boolean hasNobodyToAsk() {
         int newest = links.peers().stream().mapToInt(links::version).max().orElse(0);
-        return newest == 0 ? onlyVoter.getAsBoolean() : newest < VersionRange.STORE_CHECKS;
+        return newest == 0 ? onlyVoter.getAsBoolean() : !ClusterFeature.CLOCK_CHECKS.isSupportedBy(newest);
     }
 }

@@ -5,6 +5,7 @@ import io.penstock.broker.Management;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.broker.mqtt.port.DeadLetter;
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Advisories;
 import io.penstock.jetstream.account.Messages;
@@ -69,7 +70,7 @@ public final class DeadLetterClient implements LinkClient.Listener {
 
     /** @param done may be called before this returns */
     public void keep(DeadLetter letter, Consumer<Outcome> done) {
-        if (olderRegion || (cluster.get() != null && !cluster.get().clusterKeepsMqttDeadLetters())) {
+        if (olderRegion || (cluster.get() != null && !cluster.get().supports(ClusterFeature.MQTT_DEAD_LETTERS))) {
             done.accept(Outcome.UNSUPPORTED);
         } else if (link.isFull()) {
             done.accept(Outcome.UNKNOWN);

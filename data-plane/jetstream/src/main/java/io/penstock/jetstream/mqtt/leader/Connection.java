@@ -2,6 +2,7 @@ package io.penstock.jetstream.mqtt.leader;
 
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.broker.mqtt.port.Queued;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.mqtt.wire.Reply;
 import io.penstock.jetstream.mqtt.wire.Request;
 import io.penstock.jetstream.state.mqtt.MqttOutcome;
@@ -89,7 +90,7 @@ record Connection(QueueContext queue, Recipient recipient, Outbox outbox, String
             return;
         }
         changeSubscriptions(
-                queue.clusterKnowsChanges()
+                queue.supports(ClusterFeature.MQTT_CHANGES)
                         ? new MqttRecord.Change(session, epoch, wanted, List.of(), request.maxSessions())
                         : new MqttRecord.Subscribe(session, epoch, wanted, request.maxSessions()),
                 reply);
@@ -108,7 +109,7 @@ record Connection(QueueContext queue, Recipient recipient, Outbox outbox, String
 
     void unsubscribe(List<String> filters, Consumer<Reply> reply) {
         changeSubscriptions(
-                queue.clusterKnowsChanges()
+                queue.supports(ClusterFeature.MQTT_CHANGES)
                         ? new MqttRecord.Change(session, epoch, List.of(), filters, 0)
                         : new MqttRecord.Unsubscribe(session, epoch, filters),
                 reply);

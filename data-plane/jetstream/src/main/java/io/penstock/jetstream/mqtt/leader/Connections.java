@@ -1,6 +1,7 @@
 package io.penstock.jetstream.mqtt.leader;
 
 import io.penstock.broker.mqtt.port.Attach;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.mqtt.link.Peer;
 import io.penstock.jetstream.mqtt.wire.Fields;
 import io.penstock.jetstream.mqtt.wire.Reply;
@@ -88,7 +89,7 @@ final class Connections {
             return;
         }
         Connection connection = add(recipient, session, window);
-        Reply answer = Replies.attached(session, queue.id(), queue.clusterKnowsChanges());
+        Reply answer = Replies.attached(session, queue.id(), queue.supports(ClusterFeature.MQTT_CHANGES));
         // A device's "offline" will must not overwrite the "online" that it publishes once it is connected.
         wills.afterEarlier(session.epoch(), () -> {
             if (byClientId.get(connection.clientId()) == connection) {

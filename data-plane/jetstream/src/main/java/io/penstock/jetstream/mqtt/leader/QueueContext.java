@@ -2,6 +2,7 @@ package io.penstock.jetstream.mqtt.leader;
 
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.jetstream.assignment.Assignments;
@@ -96,9 +97,8 @@ final class QueueContext {
         return taking != null && !taking.config().noAck();
     }
 
-    /** Whether every node knows {@link MqttRecord.Change} and filters with escapes. */
-    boolean clusterKnowsChanges() {
-        return !stream.group().clustered() || stream.group().assignments().clusterKnowsMqttChanges();
+    boolean supports(ClusterFeature feature) {
+        return stream.group().supports(feature);
     }
 
     /** Why a new session, subscription or large will of this size is refused; null when it fits. */

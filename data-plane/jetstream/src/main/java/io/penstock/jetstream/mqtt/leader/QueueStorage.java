@@ -1,6 +1,7 @@
 package io.penstock.jetstream.mqtt.leader;
 
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.quota.QuotaKey;
@@ -74,9 +75,8 @@ final class QueueStorage {
         return limit > 0 && canDrop() && bytes <= allowed() && unchecked <= MAX_UNCHECKED_BYTES;
     }
 
-    /** {@link MqttRecord.Discard} needs the same cluster version as state in parts. */
     private boolean canDrop() {
-        return stream.group().clusterKnowsParts();
+        return stream.group().supports(ClusterFeature.MQTT_DISCARD);
     }
 
     void written(int bytes) {

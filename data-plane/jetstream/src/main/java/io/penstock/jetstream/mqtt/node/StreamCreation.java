@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.penstock.broker.Management;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.Advisories;
 import io.penstock.jetstream.account.Messages;
 import io.penstock.jetstream.assignment.Assignments;
@@ -48,7 +49,7 @@ final class StreamCreation {
             return;
         }
         Assignments cluster = account.host().assignments();
-        if (cluster != null && !cluster.clusterKnowsMqtt()) {
+        if (cluster != null && !cluster.supports(ClusterFeature.MQTT)) {
             // An older metadata leader would create ordinary streams. A new cluster records its version in a moment.
             LOG.warn("MQTT is unavailable until every server of the cluster has joined with this release");
             pause(() -> {});

@@ -1,0 +1,75 @@
+package io.penstock.consensus.link;
+
+/** What nodes can do from some version of the peer protocol on. A released version never changes. */
+public enum ClusterFeature {
+    /** Large frames are sent in fragments. */
+    FRAGMENTS(2),
+    /** The records that spread a removal of messages over several entries. */
+    DEFERRED_CLEANUP(2),
+    /** The metadata records the version that all nodes have reached. */
+    CLUSTER_VERSION(3),
+    /** The records of mirrors, sources, schedules and counters, and the consumers of shared streams. */
+    SOURCING(3),
+    /** Priority groups, flow control by acks, dead letters and ordering by key. */
+    CONSUMER_FEATURES(3),
+    /** A tick names how many messages it removes at most. */
+    EXPIRY_LIMIT(3),
+    /** The balancer's records and measurements. */
+    BALANCING(4),
+    /** Stores write their manifests in chunks. */
+    CHUNKED_MANIFESTS(4),
+    /** A node reports only what has changed in its status. */
+    STATUS_UPDATES(4),
+    /** A batch's message counts once if it arrives both directly and forwarded. */
+    FORWARDED_BATCHES(4),
+    /** The records and files of streams that archive to object storage. */
+    ARCHIVING(5),
+    /** The schemas of streams. */
+    SCHEMAS(6),
+    /** The headers with which a producer numbers its messages. */
+    PRODUCER_HEADERS(6),
+    /** MQTT sessions. */
+    MQTT(7),
+    /** A stream's state is moved, restored and repaired in parts. */
+    STATE_PARTS(8),
+    /** The record that discards the oldest messages of an MQTT queue. */
+    MQTT_DISCARD(8),
+    /** Nodes compare their stores and logs, and recover groups. */
+    STORE_CHECKS(9),
+    /** The metadata names the streams that were deleted. */
+    DELETED_STREAMS(9),
+    /** A stream that the metadata has lost or does not know gets another generation. */
+    RENUMBERING(9),
+    /** Nodes compare their clocks. */
+    CLOCK_CHECKS(9),
+    /** A log's time may go back, and streams keep their messages' times in order themselves. */
+    KEEP_ORDER(9),
+    /** Archived objects are deleted only after a grace period. */
+    ARCHIVE_GRACE(9),
+    /** Replicas and the target of a move report trouble with the object store. */
+    ARCHIVE_CHECKS(9),
+    /** Patterns with lookaround, and Avro names outside the specification. */
+    SCHEMA_SYNTAX(10),
+    /** MQTT's records that change subscriptions without losing messages, and topic filters with escapes. */
+    MQTT_CHANGES(10),
+    /** The stream of MQTT's dead letters, and the count of those that did not fit. */
+    MQTT_DEAD_LETTERS(10),
+    /** The record that gives stored messages their TTLs. */
+    STORED_TTLS(10);
+
+    private final int version;
+
+    ClusterFeature(int version) {
+        this.version = version;
+    }
+
+    /** The first version that has the feature. */
+    public int version() {
+        return version;
+    }
+
+    /** @param reached the version of a link or of the cluster; 0 when there is none */
+    public boolean isSupportedBy(int reached) {
+        return reached >= version;
+    }
+}
