@@ -18,6 +18,7 @@ import io.penstock.protocol.mqtt.MqttStreams;
 import java.util.Base64;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -29,19 +30,7 @@ final class FeatureEntry {
     private static final String FIELD = "penstock";
     private static final int MAX_IDENTITY_CHARS = 64;
 
-    private final List<SourcePosition> positions;
-    private final Consumer<ByteWriter> schedules;
-    private final long schemaGeneration;
-    private final byte[] bundle;
-    private final boolean empty;
-
-    private FeatureEntry(FeatureState state) {
-        this.schemaGeneration = state.schemas().generation();
-        this.bundle = state.schemas().bundle();
-        this.positions = state.positions().all();
-        this.schedules = state.schedules().freeze();
-        this.empty = positions.isEmpty() && state.schedules().isEmpty() && schemaGeneration == 0;
-    }
+    private FeatureEntry() {}
 
     /**
      * Freezes the entries that begin a backup. The thread that reads them encodes them.
@@ -49,8 +38,8 @@ final class FeatureEntry {
      * @param name the name under which the stream will be restored
      */
     static Stream<ArchiveEntry> freeze(StreamMachine machine, String name, StreamStateInfo info, long now) {
-        Stream<ArchiveEntry> state = Stream.of(new FeatureEntry(machine.features()))
-                .map(features -> new ArchiveEntry(ArchiveEntry.STATE, now, 0, 0, features.addedTo(info)));
+        Stream<ArchiveEntry> state = Stream.of(freezeState(machine.features(), info))
+                .map(body -> new ArchiveEntry(ArchiveEntry.STATE, now, 0, 0, body.get()));
         if (!name.equals(MqttStreams.QUEUE) || !name.equals(machine.config().name())) {
             return state;
         }
@@ -62,25 +51,31 @@ final class FeatureEntry {
         }));
     }
 
-    /** The body of {@code state.json}. Any thread. */
-    private byte[] addedTo(StreamStateInfo info) {
-        if (empty) {
-            return JetStreamJson.write(info);
+    /** Freezes the body of {@code state.json}. */
+    private static Supplier<byte[]> freezeState(FeatureState features, StreamStateInfo info) {
+        List<SourcePosition> positions = features.positions().all();
+        long generation = features.schemas().generation();
+        if (positions.isEmpty() && features.schedules().isEmpty() && generation == 0) {
+            return () -> JetStreamJson.write(info);
         }
-        ObjectNode state = JetStreamJson.tree(info);
-        ObjectNode own = state.putObject(FIELD);
-        ArrayNode sources = own.putArray("sources");
-        positions.forEach(position -> sources.add(JetStreamJson.tree(position)));
-        ByteWriter times = new ByteWriter(1024);
-        schedules.accept(times);
-        own.put("schedules", Base64.getEncoder().encodeToString(times.toBytes()));
-        if (schemaGeneration > 0) {
-            ObjectNode schemas = own.putObject("schemas").put("generation", schemaGeneration);
-            if (bundle.length > 0) {
-                schemas.set("bundle", JetStreamJson.readOwn(bundle, JsonNode.class));
+        Consumer<ByteWriter> schedules = features.schedules().freeze();
+        byte[] bundle = features.schemas().bundle();
+        return () -> {
+            ObjectNode state = JetStreamJson.tree(info);
+            ObjectNode own = state.putObject(FIELD);
+            ArrayNode sources = own.putArray("sources");
+            positions.forEach(position -> sources.add(JetStreamJson.tree(position)));
+            ByteWriter times = new ByteWriter(1024);
+            schedules.accept(times);
+            own.put("schedules", Base64.getEncoder().encodeToString(times.toBytes()));
+            if (generation > 0) {
+                ObjectNode schemas = own.putObject("schemas").put("generation", generation);
+                if (bundle.length > 0) {
+                    schemas.set("bundle", JetStreamJson.readOwn(bundle, JsonNode.class));
+                }
             }
-        }
-        return JetStreamJson.write(state);
+            return JetStreamJson.write(state);
+        };
     }
 
     private static void restoreSchemas(JsonNode schemas, RestoredStream into) throws ArchiveException {

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.AccountQuotas;
 import io.penstock.jetstream.account.Resources;
@@ -26,6 +27,7 @@ import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -98,6 +100,9 @@ final class RestoreRun {
     private final TarSnapshot.Terms tarTerms;
     private final Ending ending;
 
+    /** What the cluster supported when the restore began. */
+    private final Set<ClusterFeature> supported = EnumSet.allOf(ClusterFeature.class);
+
     /** The stream nobody sees; owned by the loop of its group. */
     private StreamMachine hidden;
 
@@ -120,6 +125,7 @@ final class RestoreRun {
         this.terms = terms;
         this.tarTerms = tarTerms;
         this.ending = ending;
+        supported.removeIf(feature -> !group.supports(feature));
     }
 
     void start() {
@@ -201,7 +207,7 @@ final class RestoreRun {
         byte[] state = verify(archive, config);
         life.transitionTo(State.IMPORTING);
         create(archive, config);
-        if (!terms.parts()) {
+        if (!supported.contains(ClusterFeature.STATE_PARTS)) {
             send(archive, List.of());
             return state;
         }
@@ -215,15 +221,15 @@ final class RestoreRun {
         RestoredStream rest =
                 new RestoredStream(account.name(), config, control.loop().now());
         archive.verify(config, rest, terms.rules(), terms.consumers(), RestoreRun::size);
-        if (rest.features().has(StateKind.SCHEMAS) && !terms.schemas()) {
+        if (rest.features().has(StateKind.SCHEMAS) && !supported.contains(ClusterFeature.SCHEMAS)) {
             throw new RefusedException(SchemaChange.notUpgraded());
         }
-        if (rest.features().has(StateKind.MQTT_SESSIONS) && !terms.mqtt()) {
+        if (rest.features().has(StateKind.MQTT_SESSIONS) && !supported.contains(ClusterFeature.MQTT)) {
             throw new ArchiveException("MQTT sessions need all servers of the cluster to be upgraded");
         }
         byte[] end = archive.end(rest, config);
         if (end.length > StreamCopy.MAX_REST_BYTES) {
-            if (!terms.parts()) {
+            if (!supported.contains(ClusterFeature.STATE_PARTS)) {
                 throw new ArchiveException("consumers, message ids and sessions of " + end.length
                         + " bytes need all servers of the cluster to be upgraded");
             }
@@ -417,7 +423,8 @@ final class RestoreRun {
     private ObjectNode complete(byte[] end) throws IOException, InterruptedException {
         long bytes =
                 onLoop(group.loopContext(), done -> done.complete(hidden.store().bytes()));
-        RecordType type = terms.parts() ? RecordType.IMPORT_PART : RecordType.IMPORT_END;
+        RecordType type =
+                supported.contains(ClusterFeature.STATE_PARTS) ? RecordType.IMPORT_PART : RecordType.IMPORT_END;
         RestoreTarget.Restored restored = new RestoreTarget.Restored(group, hidden, bytes, type, end);
         return onLoop(
                 control,

@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.EventIds;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.broker.internal.MessageOrigin;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.loop.LoopContext;
@@ -47,18 +46,8 @@ public final class Restores {
      * @param consumers most consumers, 0 for any number
      * @param mostBytes most bytes of the archive, -1 for any number
      * @param spills whether the stream archives, so that the backup may be larger than the disk
-     * @param schemas whether every node knows schemas
-     * @param mqtt whether every node knows MQTT sessions
-     * @param parts whether every node can take a stream's state in parts
      */
-    public record Terms(
-            UnaryOperator<ConsumerConfig> rules,
-            int consumers,
-            long mostBytes,
-            boolean spills,
-            boolean schemas,
-            boolean mqtt,
-            boolean parts) {}
+    public record Terms(UnaryOperator<ConsumerConfig> rules, int consumers, long mostBytes, boolean spills) {}
 
     /**
      * A request for a restore.
@@ -169,14 +158,9 @@ public final class Restores {
             throw JsError.STREAM_RESTORE.raise(Sessions.tooMany());
         }
         StreamConfig config = target.config();
-        Terms terms = new Terms(
-                consumer -> consumer.toBuilder().numReplicas(0).build(),
-                0,
-                -1,
-                group.options().archive() != null && ArchivePolicy.of(config).enabled(),
-                group.supports(ClusterFeature.SCHEMAS),
-                group.supports(ClusterFeature.MQTT),
-                group.supports(ClusterFeature.STATE_PARTS));
+        boolean spills =
+                group.options().archive() != null && ArchivePolicy.of(config).enabled();
+        Terms terms = new Terms(consumer -> consumer.toBuilder().numReplicas(0).build(), 0, -1, spills);
         CompletableFuture<Void> done = new CompletableFuture<>();
         RestoreRun.Ending ending = (info, error) -> {
             sessions.leave(account);

@@ -77,8 +77,8 @@ public interface GroupContext {
 
     /** Whether a stream has too much state to start a move. */
     default boolean tooLargeToMove(StreamMachine stream) {
-        boolean inParts = supports(ClusterFeature.STATE_PARTS);
-        return StreamCopy.mustWait(stream, inParts ? options().stateLimits().maxMoveBytes() : StreamCopy.MAX_REST_BYTES);
+        int inParts = options().stateLimits().maxMoveBytes();
+        return StreamCopy.mustWait(stream, supports(ClusterFeature.STATE_PARTS) ? inParts : StreamCopy.MAX_REST_BYTES);
     }
 
     boolean isStopped();

@@ -18,12 +18,12 @@ import java.util.function.Predicate;
 public final class FeatureState {
     private static final StateKind[] KINDS = StateKind.values();
 
-    private final ReceivedParts parts = new ReceivedParts();
+    final ReceivedParts parts = new ReceivedParts();
+    final ArchiveMap archive;
     private final StoredSchemas schemas = new StoredSchemas();
     private final SourcePositions positions = new SourcePositions();
     private final ScheduleIndex schedules = new ScheduleIndex();
     private final ProducerSequences producers = new ProducerSequences();
-    private final ArchiveMap archive;
     private final StreamStore store;
     private final ObjLongConsumer<String> remover;
 
@@ -101,10 +101,6 @@ public final class FeatureState {
         return bytes;
     }
 
-    ReceivedParts parts() {
-        return parts;
-    }
-
     public MqttSessionTable mqtt() {
         if (mqtt == null) {
             mqtt = new MqttSessionTable(store, remover);
@@ -114,10 +110,6 @@ public final class FeatureState {
 
     public StoredSchemas schemas() {
         return schemas;
-    }
-
-    ArchiveMap archive() {
-        return archive;
     }
 
     public SourcePositions positions() {

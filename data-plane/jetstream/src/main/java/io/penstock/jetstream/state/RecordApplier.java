@@ -102,7 +102,7 @@ public final class RecordApplier {
         switch (type) {
             case CONSUMER_OPS -> stream.consumerOps(in, now);
             case SCHEMAS -> {
-                stream.schemas().apply(in);
+                stream.features().schemas().apply(in);
                 stream.messages().touched();
                 stream.listener().schemasChanged();
             }

@@ -34,6 +34,7 @@ final class Retention {
 
     private final StreamMessages stream;
     private final StreamStore store;
+    private final FeatureState features;
     private final ConsumerTable consumers;
     private final StartSearches searches;
     private boolean deferring;
@@ -50,6 +51,7 @@ final class Retention {
     Retention(StreamMessages stream, ConsumerTable consumers, StartSearches searches) {
         this.stream = stream;
         this.store = stream.store();
+        this.features = stream.features();
         this.consumers = consumers;
         this.searches = searches;
     }
@@ -109,8 +111,8 @@ final class Retention {
             if (left == 0) {
                 return false;
             }
-            if (holder() != null) {
-                holder().discarding(store.state().firstSequence());
+            if (features.holder() != null) {
+                features.holder().discarding(store.state().firstSequence());
                 stream.touched();
             }
             stream.remove(store.state().firstSequence(), null, false);
@@ -156,14 +158,10 @@ final class Retention {
 
     // --- interest -------------------------------------------------------------------------------------------------
 
-    private MessageHolder holder() {
-        return stream.features().holder();
-    }
-
     /** Whether some consumer or the {@link MessageHolder} waits for messages on this subject. */
     boolean hasInterest(String subject) {
         return consumers.byFilter().anyMatching(subject, _ -> true)
-                || (holder() != null && holder().needs(Long.MAX_VALUE, subject));
+                || (features.holder() != null && features.holder().needs(Long.MAX_VALUE, subject));
     }
 
     /** A consumer is done with a message. */
@@ -183,7 +181,7 @@ final class Retention {
     }
 
     private void removeUnlessNeeded(long sequence) {
-        if (holder() != null) {
+        if (features.holder() != null) {
             // The holder alone decides what its stream keeps.
             return;
         }
@@ -229,7 +227,7 @@ final class Retention {
     private void sweep() {
         RetentionPolicy policy = stream.config().retention();
         if (policy == RetentionPolicy.LIMITS
-                || holder() != null
+                || features.holder() != null
                 || (policy == RetentionPolicy.WORKQUEUE && consumers.size() == 0)) {
             sweepFrom = 0;
         } else if (consumers.size() == 0) {
@@ -273,9 +271,9 @@ final class Retention {
         return trimAfter != null || trimming || sweepFrom > 0;
     }
 
-    /** Whether a {@link RecordType#CLEANUP} has messages to check. A holder's unfinished sweep moves with its stream. */
+    /** Whether a {@link RecordType#CLEANUP} has messages to check. A holder's sweep may move unfinished. */
     boolean cleanupDue() {
-        return unfinished() || (holder() != null && holder().sweepUnfinished());
+        return unfinished() || (features.holder() != null && features.holder().sweepUnfinished());
     }
 
     void finish() {
@@ -286,8 +284,8 @@ final class Retention {
 
     void slice() {
         slice(false);
-        if (holder() != null) {
-            holder().sweep(SLICE);
+        if (features.holder() != null) {
+            features.holder().sweep(SLICE);
         }
     }
 

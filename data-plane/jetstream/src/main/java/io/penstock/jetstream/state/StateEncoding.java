@@ -35,7 +35,7 @@ record StateEncoding(StreamMessages messages, ConsumerTable consumers, DedupeWin
      */
     private static final int FIRST_NESTED_FORMAT = 5;
 
-    private static final int LAST_FORMAT = StateKind.values()[0].format();
+    static final int LAST_FORMAT = StateKind.values()[0].format();
 
     /** About what a consumer takes in a checkpoint, which is encoded on the heap. */
     static final int CONSUMER_BYTES = 300;
@@ -55,12 +55,8 @@ record StateEncoding(StreamMessages messages, ConsumerTable consumers, DedupeWin
         return (int) Math.min(1L << 30, bytes + messages.features().encodedBytes(_ -> true));
     }
 
-    /** The oldest format that holds the present state. */
-    int checkpointFormat(boolean withMessages) {
-        return formatUpTo(LAST_FORMAT, withMessages);
-    }
-
-    private int formatUpTo(int last, boolean withMessages) {
+    /** The oldest format that holds the present state of the kinds up to a format. */
+    int formatUpTo(int last, boolean withMessages) {
         Predicate<StateKind> included =
                 kind -> kind.format() <= last && (withMessages || kind.survives(Transfer.MEMORY_RESTART));
         return Math.max(PLAIN_FORMAT, messages.features().format(included));

@@ -11,7 +11,6 @@ import io.penstock.protocol.jetstream.JsError;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -79,23 +78,21 @@ public final class StreamCopy {
 
     static Supplier<byte[]> withState(ByteWriter head, StreamMachine stream, boolean mayExceedLimits) {
         Consumer<ByteWriter> whole = stream.freezeWhole();
-        List<Consumer<ByteWriter>> tail = new ArrayList<>();
         FeatureState features = stream.features();
         int format = features.format(StreamCopy::moves);
-        if (mayExceedLimits || format > 0) {
-            tail.add(out -> out.bool(mayExceedLimits));
-        }
-        for (StateKind kind : MOVED) {
-            if (kind.format() <= format) {
-                tail.add(features.of(kind).freeze());
-            }
-        }
+        List<Consumer<ByteWriter>> tail = MOVED.stream()
+                .filter(kind -> kind.format() <= format)
+                .map(kind -> features.of(kind).freeze())
+                .toList();
         long tailBytes = features.encodedBytes(StreamCopy::moves);
         return () -> {
             ByteWriter block = new ByteWriter(4096);
             whole.accept(block);
             ByteWriter out = new ByteWriter(Math.toIntExact(tailBytes + head.length() + block.length() + 4096));
             out.raw(head).varint(block.length()).raw(block);
+            if (mayExceedLimits || format > 0) {
+                out.bool(mayExceedLimits);
+            }
             tail.forEach(field -> field.accept(out));
             return out.toBytes();
         };
@@ -127,23 +124,23 @@ public final class StreamCopy {
     }
 
     public static boolean accepts(StreamMachine stream, StatePart part) {
-        return stream.features().parts().accepts(part);
+        return stream.features().parts.accepts(part);
     }
 
     static void takePart(StreamMachine stream, StatePart part) {
         if (!accepts(stream, part)) {
             throw JsError.STREAM_GENERAL_ERROR.raise("a part of the stream's state is out of order");
         }
-        stream.features().parts().add(part);
+        stream.features().parts.add(part);
         stream.messages().touched();
         if (part.isLast()) {
-            takeRest(stream, new ByteReader(stream.features().parts().take()));
+            takeRest(stream, new ByteReader(stream.features().parts.take()));
         }
     }
 
     static void takeRest(StreamMachine stream, ByteReader in) {
         // An earlier leader may have begun to send parts.
-        var _ = stream.features().parts().take();
+        var _ = stream.features().parts.take();
         StreamStore store = stream.store();
         long first = in.varint();
         long last = in.varint();

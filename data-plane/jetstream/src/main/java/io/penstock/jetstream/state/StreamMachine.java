@@ -8,7 +8,6 @@ import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.jetstream.state.index.LostSequences;
 import io.penstock.jetstream.state.index.SequenceBitmap;
-import io.penstock.jetstream.state.schema.StoredSchemas;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
@@ -214,12 +213,8 @@ public final class StreamMachine implements Checkpointed {
         return messages.sources();
     }
 
-    public StoredSchemas schemas() {
-        return features().schemas();
-    }
-
     public ArchiveMap archive() {
-        return features().archive();
+        return features().archive;
     }
 
     /** The bytes of the held messages that are in objects. Equal on all replicas; constant time. */
@@ -392,7 +387,7 @@ public final class StreamMachine implements Checkpointed {
         StreamPlacement placed = placement;
         long rolling = messages.rolling();
         int capacity = encoding.capacity();
-        int format = encoding.checkpointFormat(!inMemory);
+        int format = encoding.formatUpTo(StateEncoding.LAST_FORMAT, !inMemory);
         Consumer<ByteWriter> state = encoding.freezeCheckpoint(format, !inMemory);
         return () -> {
             ByteWriter out = new ByteWriter(capacity);

@@ -5,7 +5,6 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.index.ExpiryIndex;
 import io.penstock.jetstream.state.index.LostSequences;
-import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.InvalidTransformException;
 import io.penstock.protocol.SubjectFilter;
@@ -41,7 +40,6 @@ final class StreamMessages {
     private final LostSequences lost = new LostSequences();
 
     private final FeatureState features;
-    private final ScheduleIndex schedules;
     private Map<String, Source> sources = Map.of();
 
     private StreamConfig config;
@@ -60,7 +58,6 @@ final class StreamMessages {
         this.replicated = replicated;
         this.searches = searches;
         this.features = new FeatureState(store, (subject, sequence) -> remove(sequence, subject, false));
-        this.schedules = features.schedules();
     }
 
     void configure(StreamConfig next) {
@@ -136,10 +133,10 @@ final class StreamMessages {
             rolling = (rolling + Hashing.hash(sequence)) & Long.MAX_VALUE;
         }
         if (erase) {
-            features.archive().erased(sequence);
+            features.archive.erased(sequence);
         }
         expiry.removed(sequence);
-        schedules.remove(sequence);
+        features.schedules().remove(sequence);
         events.removed(sequence, known);
         return true;
     }
@@ -181,7 +178,7 @@ final class StreamMessages {
     /** Removes every message, before a roll-up message is stored: emptying a store costs its segments, not its messages. */
     void rollUpAll() {
         searches.finishAll();
-        schedules.clear();
+        features.schedules().clear();
         if (store.purge(SubjectFilter.ALL, 0, 0) > 0) {
             events.purged();
         }
@@ -219,23 +216,23 @@ final class StreamMessages {
 
     /** The sequences that may be schedules on a filter's subjects; null when it has wildcards. */
     private long[] scheduledOn(SubjectFilter filter) {
-        return schedules.isEmpty() || !filter.isLiteral()
+        return features.schedules().isEmpty() || !filter.isLiteral()
                 ? null
                 : filter.patterns().stream().mapToLong(this::lastOn).toArray();
     }
 
     /** Drops the schedules that a purge removed: among the candidates, or without any in a range. */
     private void dropSchedules(long[] candidates, long from, long to) {
-        if (schedules.isEmpty()) {
+        if (features.schedules().isEmpty()) {
             return;
         }
         LongPredicate held = sequence -> store.storedSize(sequence) > 0;
         if (store.bytes() == 0) {
-            schedules.clear();
+            features.schedules().clear();
         } else if (candidates == null) {
-            schedules.removeGone(from, to, held);
+            features.schedules().removeGone(from, to, held);
         } else {
-            Arrays.stream(candidates).filter(held.negate()).forEach(schedules::remove);
+            Arrays.stream(candidates).filter(held.negate()).forEach(features.schedules()::remove);
         }
     }
 

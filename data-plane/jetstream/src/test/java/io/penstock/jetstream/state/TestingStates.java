@@ -82,8 +82,9 @@ public final class TestingStates {
     }
 
     private static byte[] bundle() {
+        Binding binding = new Binding("x", "n", Binding.LATEST, null, Binding.Framing.PLAIN, Binding.Mode.REJECT);
         return new Bundle(
-                        List.of(new Binding("x", "n", Binding.LATEST, null, Binding.Framing.PLAIN, Binding.Mode.REJECT)),
+                        List.of(binding),
                         List.of(new Version("n", 1, 7)),
                         Map.of(7, new Definition(SchemaType.JSON, "{}", List.of())))
                 .encode();

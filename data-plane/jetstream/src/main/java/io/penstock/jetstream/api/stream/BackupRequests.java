@@ -151,13 +151,6 @@ public final class BackupRequests {
         boolean spills = options.archive() != null && ArchivePolicy.of(config).enabled();
         long archived = spills ? Resources.archiveRoom(account.context()) : 0;
         boolean unlimited = most < 0 || archived > Long.MAX_VALUE - SLACK - most;
-        return new Restores.Terms(
-                check,
-                limit,
-                unlimited ? -1 : most + archived + SLACK,
-                spills,
-                group.supports(ClusterFeature.SCHEMAS),
-                group.supports(ClusterFeature.MQTT),
-                group.supports(ClusterFeature.STATE_PARTS));
+        return new Restores.Terms(check, limit, unlimited ? -1 : most + archived + SLACK, spills);
     }
 }

@@ -26,7 +26,7 @@ public final class SchemaRequests {
     public static void get(ApiCall call, String name) {
         Calls.expectEmpty(call);
         StreamLeader stream = Calls.currentStream(call, name);
-        StoredSchemas schemas = stream.machine().schemas();
+        StoredSchemas schemas = stream.machine().features().schemas();
         ObjectNode fields = JetStreamJson.object().put("generation", schemas.generation());
         byte[] bundle = schemas.bundle();
         call.account().requests().began();

@@ -90,7 +90,7 @@ record Connection(QueueContext queue, Recipient recipient, Outbox outbox, String
             return;
         }
         changeSubscriptions(
-                queue.supports(ClusterFeature.MQTT_CHANGES)
+                queue.stream().group().supports(ClusterFeature.MQTT_CHANGES)
                         ? new MqttRecord.Change(session, epoch, wanted, List.of(), request.maxSessions())
                         : new MqttRecord.Subscribe(session, epoch, wanted, request.maxSessions()),
                 reply);
@@ -109,7 +109,7 @@ record Connection(QueueContext queue, Recipient recipient, Outbox outbox, String
 
     void unsubscribe(List<String> filters, Consumer<Reply> reply) {
         changeSubscriptions(
-                queue.supports(ClusterFeature.MQTT_CHANGES)
+                queue.stream().group().supports(ClusterFeature.MQTT_CHANGES)
                         ? new MqttRecord.Change(session, epoch, List.of(), filters, 0)
                         : new MqttRecord.Unsubscribe(session, epoch, filters),
                 reply);

@@ -89,7 +89,8 @@ final class Connections {
             return;
         }
         Connection connection = add(recipient, session, window);
-        Reply answer = Replies.attached(session, queue.id(), queue.supports(ClusterFeature.MQTT_CHANGES));
+        Reply answer =
+                Replies.attached(session, queue.id(), queue.stream().group().supports(ClusterFeature.MQTT_CHANGES));
         // A device's "offline" will must not overwrite the "online" that it publishes once it is connected.
         wills.afterEarlier(session.epoch(), () -> {
             if (byClientId.get(connection.clientId()) == connection) {

@@ -2,7 +2,6 @@ package io.penstock.jetstream.mqtt.leader;
 
 import io.penstock.broker.mqtt.port.MqttMessage;
 import io.penstock.consensus.GroupLoop;
-import io.penstock.consensus.link.ClusterFeature;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.LimitErrors;
 import io.penstock.jetstream.assignment.Assignments;
@@ -95,10 +94,6 @@ final class QueueContext {
         StreamAssignment taking =
                 cluster == null ? null : cluster.taking(account().name(), Subjects.toUtf8(subject));
         return taking != null && !taking.config().noAck();
-    }
-
-    boolean supports(ClusterFeature feature) {
-        return stream.group().supports(feature);
     }
 
     /** Why a new session, subscription or large will of this size is refused; null when it fits. */

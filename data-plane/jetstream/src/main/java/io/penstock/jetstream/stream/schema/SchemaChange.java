@@ -52,7 +52,7 @@ public final class SchemaChange {
         StreamConfig config = stream.config();
         // A bound stream that allowed schedules later must still get new versions. Its gate refuses the schedules.
         boolean bindable = !config.allowMsgCounter()
-                && (!config.allowMsgSchedules() || stream.schemas().bundle().length > 0);
+                && (!config.allowMsgSchedules() || stream.features().schemas().bundle().length > 0);
         account.onSchemaThread(deadline -> {
             try {
                 if (record == null) {

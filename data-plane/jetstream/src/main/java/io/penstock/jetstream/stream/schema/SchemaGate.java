@@ -66,7 +66,7 @@ public final class SchemaGate {
 
     /** Takes over the stream's stored bundle, which the next publish compiles. */
     public void reload() {
-        byte[] bundle = machine.schemas().bundle();
+        byte[] bundle = machine.features().schemas().bundle();
         replace(bundle.length == 0 ? null : new BundleChecker(account, bundle));
     }
 
@@ -216,7 +216,7 @@ public final class SchemaGate {
     }
 
     public SchemaStatus status() {
-        long generation = machine.schemas().generation();
+        long generation = machine.features().schemas().generation();
         return checker == null
                 ? violations.status(generation, SchemaStatus.State.UNBOUND, null)
                 : violations.status(generation, checker.state(), checker.failure());
