@@ -57,7 +57,7 @@ final class PublishPipeline {
         this.quota = new StreamQuota(writer, () -> gate == null ? 0 : gate.heldBytes());
         this.batches = new OpenBatches(writer, loop);
         this.fastBatches = new FastBatches(writer, loop);
-        if (writer.machine().schemas().exists()) {
+        if (writer.machine().features().schemas().exists()) {
             schemasChanged();
         }
     }
