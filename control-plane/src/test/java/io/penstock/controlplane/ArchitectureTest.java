@@ -1,11 +1,5 @@
 package io.penstock.controlplane;
 
-import org.jboss.resteasy.reactive.RestResponse;
-import com.tngtech.archunit.core.domain.JavaMethod;
-import io.penstock.controlplane.platform.web.RequestInfo;
-import io.penstock.controlplane.platform.api.Endpoint;
-import io.penstock.controlplane.clients.command.Change;
-import io.penstock.controlplane.clients.command.Commands;
 import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameStartingWith;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -14,6 +8,11 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethod;
+import io.penstock.controlplane.clients.command.Change;
+import io.penstock.controlplane.clients.command.Commands;
+import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.testing.MainClasses;
 import jakarta.inject.Inject;
 import jakarta.inject.Qualifier;
@@ -22,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.jboss.resteasy.reactive.RestResponse;
 import org.junit.jupiter.api.Test;
 
 class ArchitectureTest {

@@ -24,7 +24,9 @@ class SizeLimitsTest {
 
         assertThat(limits.breaches(List.of())).hasSize(3);
         assertThat(limits.breaches(List.of(
-                        "A.java | 601 lines | why", "a.ts | 401 code lines | why", "m/src/main/java/p | 33 files | why")))
+                        "A.java | 601 lines | why",
+                        "a.ts | 401 code lines | why",
+                        "m/src/main/java/p | 33 files | why")))
                 .isEmpty();
     }
 

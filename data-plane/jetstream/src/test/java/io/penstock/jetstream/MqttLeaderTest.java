@@ -391,7 +391,8 @@ class MqttLeaderTest {
         node.loop.advance(2 * SECOND);
 
         assertThat(client.packets).isEmpty();
-        assertThat(queue().machine().features().mqtt().dropped(MqttDrop.PUBLISH_REJECTED)).isEqualTo(1);
+        assertThat(queue().machine().features().mqtt().dropped(MqttDrop.PUBLISH_REJECTED))
+                .isEqualTo(1);
     }
 
     @Test

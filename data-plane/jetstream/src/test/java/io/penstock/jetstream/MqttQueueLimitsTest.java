@@ -303,7 +303,8 @@ class MqttQueueLimitsTest {
         for (int i = 0; i < 500_000 && first.machine().store().state().messages() == 60; i++) {
             cluster.nodes.run(10_000);
         }
-        assertThat(first.machine().features().mqtt().dropped(MqttDrop.QUEUE_FULL)).isPositive();
+        assertThat(first.machine().features().mqtt().dropped(MqttDrop.QUEUE_FULL))
+                .isPositive();
         cluster.crash(first.group().options().serverName(), true);
         cluster.nodes.run(10 * SECOND);
 

@@ -136,8 +136,8 @@ class MqttSimulationTest {
                     && queue.features().mqtt().dueWills().isEmpty()
                     && queue.features().mqtt().connectedCount() == devices.size()
                     && devices.stream()
-                            .allMatch(
-                                    device -> queue.features().mqtt().session(device.name).inFlightCount() == 0);
+                            .allMatch(device ->
+                                    queue.features().mqtt().session(device.name).inFlightCount() == 0);
         }
 
         private void check() {

@@ -137,9 +137,7 @@ public final class Snapshots {
                 Views.cluster(info.cluster()),
                 known ? info.messagesText() : null,
                 known ? info.bytes() : null,
-                info.lastSeq() == 0
-                        ? null
-                        : BrokerTimes.of(info.lastTime()).orElse(null),
+                info.lastSeq() == 0 ? null : BrokerTimes.of(info.lastTime()).orElse(null),
                 known ? stream.consumerCount() : null,
                 consumers.stream()
                         .filter(one -> one.health().state() == Health.State.HELD)

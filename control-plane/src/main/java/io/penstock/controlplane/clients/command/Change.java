@@ -76,7 +76,8 @@ public final class Change<T> {
     /** Audits a change in the broker after its answer, also a refusal. A database change uses {@link Outcome#audited}. */
     public Change<T> audited(String account, String action, String resource, Map<String, ?> details) {
         Function<Attempt<T>, Outcome<T>> inner = work;
-        work = attempt -> commands.audited(account, action, resource, details, () -> inner.apply(attempt.beforeLastStep()));
+        work = attempt ->
+                commands.audited(account, action, resource, details, () -> inner.apply(attempt.beforeLastStep()));
         return this;
     }
 

@@ -1,23 +1,21 @@
 package io.penstock.controlplane.clients.command;
 
-import io.penstock.controlplane.clients.command.Change.Attempt;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
-import java.util.Optional;
-import java.util.Objects;
-import java.util.Map;
-import java.time.Instant;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.controlplane.platform.audit.BrokerAudit;
+import io.penstock.controlplane.clients.command.Change.Attempt;
 import io.penstock.controlplane.platform.audit.Audit;
+import io.penstock.controlplane.platform.audit.BrokerAudit;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.RequestInfo;
-import io.penstock.controlplane.platform.web.Shown;
-import io.penstock.support.web.Etags;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jboss.resteasy.reactive.RestResponse;
 
 /** Creates and runs every REST {@link Change}, with its permission, dry run, idempotency and audit event. */
@@ -60,7 +58,8 @@ public class Commands {
 
     /** Runs one transaction of a larger change now, with its audit events. It stores no answer. */
     public <T> T commit(String id, Function<Scope, Outcome<T>> work) {
-        return transaction(id, work, new Attempt<>(Optional.empty(), _ -> {}, true)).after();
+        return transaction(id, work, new Attempt<>(Optional.empty(), _ -> {}, true))
+                .after();
     }
 
     private <T> Outcome<T> transaction(String id, Function<Scope, Outcome<T>> work, Attempt<T> attempt) {

@@ -1,11 +1,11 @@
 package io.penstock.controlplane.clients.command;
 
-import io.penstock.support.problem.ProblemException;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.claims.NKeys;
-import io.penstock.claims.KeyType;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.penstock.claims.KeyType;
+import io.penstock.claims.NKeys;
+import io.penstock.support.problem.ErrorCode;
+import io.penstock.support.problem.ProblemException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -15,11 +15,7 @@ import java.util.Map;
  * null when nothing is deleted or the deletion is final.
  */
 public record DryRun(
-        boolean valid,
-        JsonNode changes,
-        Map<String, Object> affected,
-        List<String> warnings,
-        Instant restorableUntil) {
+        boolean valid, JsonNode changes, Map<String, Object> affected, List<String> warnings, Instant restorableUntil) {
 
     /** A dry run of something that is no object: an action. */
     public static DryRun action(Map<String, Object> affected, String... warnings) {

@@ -2,21 +2,14 @@ package io.penstock.controlplane.clients.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.claims.KeyType;
-import io.penstock.claims.NKeys;
 import io.penstock.controlplane.clients.broker.Views;
 import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
 import io.penstock.controlplane.platform.web.RequestInfo;
-import io.penstock.support.problem.ErrorCode;
-import io.penstock.support.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
-import org.jboss.resteasy.reactive.RestResponse;
 
 /**
  * Dry runs of changes in the database: the change itself runs, with every check and constraint, and its transaction is undone. So a dry

@@ -1,11 +1,11 @@
 package io.penstock.controlplane.clients.command;
 
-import io.penstock.controlplane.platform.web.Problems;
-import io.penstock.controlplane.platform.web.RequestInfo;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.util.RawValue;
 import io.penstock.controlplane.platform.tenancy.Tenancy;
+import io.penstock.controlplane.platform.web.Problems;
+import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.web.Etags;
@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jboss.logging.Logger;
 import org.jboss.resteasy.reactive.RestResponse;
 import org.jboss.resteasy.reactive.RestResponse.ResponseBuilder;

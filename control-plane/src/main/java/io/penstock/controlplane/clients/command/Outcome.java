@@ -1,7 +1,7 @@
 package io.penstock.controlplane.clients.command;
 
-import java.util.ArrayList;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 

@@ -299,8 +299,7 @@ public class ConsumerResource {
         return commands.of(() -> consumers.act(account, stream, consumer, action))
                 .plan(() -> {
                     consumers.tryAction(account, current, action);
-                    return DryRun.action(Map.of(
-                            "messages", current.numPendingText()));
+                    return DryRun.action(Map.of("messages", current.numPendingText()));
                 })
                 .once(body)
                 .ok();

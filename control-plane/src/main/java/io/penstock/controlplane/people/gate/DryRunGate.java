@@ -1,7 +1,7 @@
 package io.penstock.controlplane.people.gate;
 
-import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.controlplane.platform.api.Endpoint;
+import io.penstock.controlplane.platform.web.RequestInfo;
 import io.penstock.support.problem.ProblemException;
 import jakarta.ws.rs.Priorities;
 import jakarta.ws.rs.container.ContainerRequestContext;

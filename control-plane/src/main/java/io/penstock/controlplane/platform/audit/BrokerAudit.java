@@ -26,8 +26,7 @@ public class BrokerAudit {
         this.request = request;
     }
 
-    public <T> T around(
-            String accountId, String action, String resource, Map<String, ?> details, Supplier<T> work) {
+    public <T> T around(String accountId, String action, String resource, Map<String, ?> details, Supplier<T> work) {
         return around(accountId, action, resource, details, work, (scope, answer) -> {});
     }
 

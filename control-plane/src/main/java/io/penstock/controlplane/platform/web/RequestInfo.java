@@ -1,15 +1,15 @@
 package io.penstock.controlplane.platform.web;
 
-import java.util.function.Supplier;
-import java.util.Objects;
-import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.controlplane.platform.tenancy.Permission;
 import io.penstock.controlplane.platform.tenancy.Principal;
+import io.penstock.controlplane.platform.tenancy.Scope;
 import io.penstock.support.problem.ErrorCode;
 import io.penstock.support.problem.ProblemException;
 import io.penstock.support.proxy.ClientAddresses;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.RequestScoped;
+import java.util.Objects;
+import java.util.function.Supplier;
 
 /** Who asks, from where, and under which id the answer can be found again. Lives as long as its request. */
 @RequestScoped

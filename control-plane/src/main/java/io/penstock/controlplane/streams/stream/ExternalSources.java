@@ -86,8 +86,7 @@ public class ExternalSources {
         Predicate<JsonNode> going = source ->
                 hasPrefix(source, prefix) && origins.test(source.path("name").asText());
         List<StreamAccess.Found> changed = copying(account, Set.of(prefix)).stream()
-                .filter(found ->
-                        found.info().sources().valueStream().anyMatch(going))
+                .filter(found -> found.info().sources().valueStream().anyMatch(going))
                 .toList();
         for (StreamAccess.Found listed : changed) {
             StreamAccess.Found current = access.find(account, listed.name(), Permission.STREAMS_WRITE);

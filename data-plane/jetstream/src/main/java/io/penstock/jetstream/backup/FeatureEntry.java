@@ -44,11 +44,12 @@ final class FeatureEntry {
             return state;
         }
         int capacity = Math.toIntExact(4096 + machine.features().mqtt().encodedBytes());
-        return Stream.concat(state, Stream.of(machine.features().mqtt().freeze()).map(frozen -> {
-            ByteWriter out = new ByteWriter(capacity);
-            frozen.accept(out);
-            return new ArchiveEntry(ArchiveEntry.MQTT_SESSIONS, now, 0, 0, out.toBytes());
-        }));
+        return Stream.concat(
+                state, Stream.of(machine.features().mqtt().freeze()).map(frozen -> {
+                    ByteWriter out = new ByteWriter(capacity);
+                    frozen.accept(out);
+                    return new ArchiveEntry(ArchiveEntry.MQTT_SESSIONS, now, 0, 0, out.toBytes());
+                }));
     }
 
     /** Freezes the body of {@code state.json}. */

@@ -505,7 +505,10 @@ public final class StreamMachine implements Checkpointed {
      * differs between replicas.
      */
     public long memoryBytes() {
-        return coreBytes() + store.memoryBytes() + dedupe.memoryBytes() + features().memoryBytes();
+        return coreBytes()
+                + store.memoryBytes()
+                + dedupe.memoryBytes()
+                + features().memoryBytes();
     }
 
     /** Estimates what a move carries beside the messages. */

@@ -45,7 +45,8 @@ public final class TestingStates {
 
     /** Gives a stream one message and the sample. The log is bypassed, so a replay cannot bring the state back. */
     public static void add(StateKind kind, StreamMachine stream) {
-        String subject = stream.config().subjects().stream().findFirst().orElse("s.*").replace("*", "");
+        String subject =
+                stream.config().subjects().stream().findFirst().orElse("s.*").replace("*", "");
         apply(stream, TestingRecords.publish(subject + "a", "Nats-Msg-Id: " + kind + "\r\n"));
         sample(kind, subject).accept(stream);
     }
